@@ -1,6 +1,6 @@
 import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { Product } from '../core/model/product/product';
-import { bashProgram, pythonProgram, pythonProgramWith, shProgram } from '../core/node/program';
+import { bashProgram, pythonProgram, pythonProgramWith } from '../core/node/program';
 import { pythonModule } from '../core/node/python-module';
 import { pythonScript } from '../core/node/script';
 import { assertUserName } from './declarations/names';
@@ -56,7 +56,6 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
         'RocketMQ promotes no slave without a majority of its controllers, and never replaces a fixed master. ' +
         'Bring back or replace the other machines, and deploy.',
     },
-    imageWarnings: shProgram('rocketmq-image-warnings'),
   }),
   backup: () => ({
     file: 'metadata.json',

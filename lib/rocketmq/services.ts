@@ -56,6 +56,11 @@ export function leaveCommand(brokers: object, minInSyncReplicas: number): Comman
   return ['env', `MIN_IN_SYNC=${minInSyncReplicas}`, script, `--declared=${JSON.stringify(brokers)}`];
 }
 
+/** The build leaves the patch files in the image. Without them, RocketMQ loses, skips and reorders messages. */
+const PATCHES = {
+  'the patches of images/rocketmq': 'ls /opt/rocketmq/delivery.patch /opt/rocketmq/lost-messages.patch',
+};
+
 /** Returns how much of a server's memory its buffers may take. */
 export function directMiB(memoryMiB: number): number {
   return Math.floor(memoryMiB * SHARES.direct);
@@ -123,7 +128,11 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
     name: group ?? role,
     software: { label, look: role === 'proxy' ? 'proxy' : 'broker' },
     components: describeJavaProduct(ROCKETMQ.title, ROCKETMQ.kind, 'rocketmq-broker'),
-    imageNeeds: { ...javaServer(ROCKETMQ.kind), ...(role === 'proxy' ? programs('openssl') : {}) },
+    imageNeeds: {
+      ...javaServer(ROCKETMQ.kind),
+      ...PATCHES,
+      ...(role === 'proxy' ? programs('openssl') : {}),
+    },
     stores: role === 'broker' ? 'replicas' : 'metadata',
     arguments: args,
     environment: {

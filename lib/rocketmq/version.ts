@@ -7,10 +7,7 @@ const KNOWN: KnownSeries<'rocketmq'> = { kind: 'rocketmq', oldest: '5.5', newest
  * slaves do not get typed topics. Until 5.3.4, a controller may elect a broker that is missing messages. See
  * RocketMQ issues 9403, 9897 and 9942.
  *
- * `status`, and each deploy that changes the cluster, warn about hosts whose image was built without
- * `lost-messages.patch` or `delivery.patch`, whatever its name. Without the first, it drops unacknowledged
- * messages while the disk is full, or while too few replicas are in sync. Without the second, its proxies
- * drop the commits of remoting producers, and a new consumer group can skip messages.
+ * A deploy rejects an image that was built without the patches of this package's `images/rocketmq`.
  */
 export class RocketMqVersion extends SoftwareVersion<'rocketmq'> {
   /** RocketMQ 5.5. */

@@ -74,19 +74,3 @@ describe('messages that wait inside a broker', () => {
 describe('remoting clients', () => {
   javaApplications(cluster);
 });
-
-it('a deploy and status warn about the host whose image does not have the patch', async () => {
-  expect(cluster.deployment.transcript).not.toContain('fix for lost messages');
-  await must(
-    'docker',
-    'exec',
-    cluster.container(2, 'name-server'),
-    'rm',
-    '/opt/rocketmq/lost-messages.patch',
-  );
-  const warning = new RegExp(`warning: ${NAME}-2: the RocketMQ image .* fix for lost messages`, 'i');
-  const { code, output } = await cluster.deploy({ topics: { ...FOR_APPLICATIONS.topics, added: {} } });
-  expect(output).toMatch(warning);
-  expect(code).toBe(0);
-  expect((await cluster.deployment.brokers('status')).output.replace(/\s+/g, ' ')).toMatch(warning);
-});

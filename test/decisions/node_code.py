@@ -13,7 +13,7 @@ from typing import NamedTuple
 SOURCES = {path.stem: path for path in Path(__file__).resolve().parents[2].glob("lib/*/node/*.py")}
 FOLDER = tempfile.TemporaryDirectory(prefix="brokers-decisions-")
 ROOT = FOLDER.name
-NODE_FOLDERS = "/etc/", "/opt/rocketmq/delivery", "/proc/meminfo", "/proc/net", "/run/", "/var/"
+NODE_FOLDERS = "/etc/", "/proc/meminfo", "/proc/net", "/run/", "/var/"
 OPPOSITES = {"any": "all", "all": "any", "min": "max", "max": "min"}
 # An inverted condition may make a loop endless.
 MAX_EVALUATIONS = 20_000

@@ -4,7 +4,7 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
 from decision_table import Case
-from fake_node import Files, Json
+from fake_node import Json
 from fake_rocketmq import address_of
 from rocketmq_fifo_cases import FIFO, PAUSED, READ_WRITE, hold
 from rocketmq_offsets_cases import A, B, Consumed
@@ -13,7 +13,6 @@ from rocketmq_removal_cases import declare
 COVERS = {"rocketmq_fifo_conversion": "*", "rocketmq-joined": "wanted_group"}
 C = address_of(1, "c")
 GROUP_OF = {A: "a", B: "b", C: "c"}
-PATCHED = {"/opt/rocketmq/delivery.patch": ""}
 
 
 def read_to(offset: int, group: str = "billing", topic: str = "steps") -> Json:
@@ -28,7 +27,6 @@ def hold_groups(*names: str) -> dict[str, Json]:
 class Spread(Consumed):
     """Brokers that all take the FIFO topic `steps`. Each queue has the messages from `first` to 70."""
 
-    files: Files = field(default_factory=lambda: PATCHED)
     topics: dict[str, Json] = field(default_factory=lambda: hold("ab"))
     offsets: dict[str, Json] = field(default_factory=lambda: {A: read_to(70), B: read_to(70)})
     consumer_groups: dict[str, Json] = field(default_factory=lambda: hold_groups("billing"))
@@ -81,9 +79,9 @@ def list_drift() -> list[bool]:
     return ["FIFO topic steps" in output for output in outputs]
 
 
-def provide_group(existing: Collection[str], files: Files, **options: object) -> Callable[[], object]:
+def provide_group(existing: Collection[str], **options: object) -> Callable[[], object]:
     def deploy() -> object:
-        cluster = Spread(files, topics=hold(""), offsets={}, consumer_groups=hold_groups(*existing))
+        cluster = Spread(topics=hold(""), offsets={}, consumer_groups=hold_groups(*existing))
         cluster.deploy(declare("consumerGroups", "billing", **options))
         return cluster.consumer_groups[A]["billing"].get("consumeMessageOrderly")
 
@@ -154,10 +152,9 @@ CASES: list[Case] = [
         CONVERTED,
     ),
     ("nor one without a grant", convert(DONE, FIFO | declare("consumerGroups", "audit")), CONVERTED),
-    ("a group that may read a FIFO topic is ordered", provide_group([], {}, fifoTopics=READS_FIFO), True),
-    ("also an existing one", provide_group(["billing"], PATCHED, fifoTopics=READS_FIFO), True),
-    ("unless the image would lose its retries", provide_group(["billing"], {}, fifoTopics=READS_FIFO), None),
-    ("or the code says otherwise", provide_group([], PATCHED, fifoTopics=READS_FIFO, ordered=False), False),
-    ("other groups stay as they are", provide_group([], PATCHED), None),
+    ("a group that may read a FIFO topic is ordered", provide_group([], fifoTopics=READS_FIFO), True),
+    ("also an existing one", provide_group(["billing"], fifoTopics=READS_FIFO), True),
+    ("unless the code says otherwise", provide_group([], fifoTopics=READS_FIFO, ordered=False), False),
+    ("other groups stay as they are", provide_group([]), None),
     ("only declared groups start at the first message", list_flags, {"billing": 0x10000}),
 ]

@@ -16,12 +16,14 @@ PAUSED = 0x10000
 
 @dataclass
 class Cluster(Broker):
-    """Brokers that each have their own topics."""
+    """Brokers that each have their own topics, and an unread message in each."""
 
     groups: str = "ab"
     topics: dict[str, Json] = field(default_factory=lambda: defaultdict(dict))
 
     def answer(self, address: str, request: str, fields: Json, body: bytes) -> object:
+        if request == "bounds":
+            return b'{"queueId":0}:{"minOffset":0,"maxOffset":1}'
         self.stored["topics"] = self.topics[address]
         answer = super().answer(address, request, fields, body)
         for topic in self.topics[address].values():
@@ -79,14 +81,11 @@ def provision(group: str, source: str, permission: int) -> Callable[[], str]:
     return lambda: broker.run("rocketmq_provision").output.strip()
 
 
-def copy_paused(target: str) -> Callable[[], object]:
-    def deploy() -> object:
-        cluster = Cluster(topics=hold("b"))
-        cluster.topics[address_of(1, "b")]["steps"]["topicSysFlag"] = PAUSED + 1
-        cluster.deploy(FIFO)
-        return cluster.topics[address_of(1, target)]["steps"]["topicSysFlag"]
-
-    return deploy
+def copy_paused() -> object:
+    cluster = Cluster(topics=hold("b"))
+    cluster.topics[address_of(1, "b")]["steps"]["topicSysFlag"] = PAUSED + 1
+    cluster.deploy(FIFO)
+    return cluster.topics[address_of(1, "a")]["steps"]["topicSysFlag"]
 
 
 def deploy_spread() -> Outcome:
@@ -105,11 +104,11 @@ CASES: list[Case] = [
     ("unless it copies them from its own group", provision("b", "b", READ_WRITE), "6"),
     ("a new broker of the first group takes messages", provision("a", "b", READ_ONLY), "6"),
     (
-        "an image without the patch converts no topic",
+        "a topic with a backlog keeps its groups",
         list_permissions(Cluster(topics=hold("ab")), WRITABLE),
         [6, 6],
     ),
-    ("with a warning", deploy_spread, Ends(0, "converts it with this release's RocketMQ image")),
+    ("with a warning", deploy_spread, Ends(0, "FIFO topic steps takes messages in several")),
     ("which a new topic does not get", lambda: "WARNING" in Cluster().deploy(FIFO).output, False),
     ("a third takes nothing", list_permissions(Cluster(groups="abc", topics=hold("ab")), FIFO), [6, 6, 4]),
     (
@@ -123,8 +122,7 @@ CASES: list[Case] = [
         [6, 4],
     ),
     ("and the reverse", list_permissions(Cluster(), FIFO, declare_steps(type="NORMAL")), [6, 6]),
-    ("the first group does not copy the pause of another", copy_paused("a"), 1),
-    ("which keeps it", copy_paused("b"), PAUSED + 1),
+    ("the first group does not copy the pause of another", copy_paused, 1),
     (
         "a first group that has lost its disks takes messages again",
         list_permissions(Cluster(topics=hold("b", READ_ONLY)), FIFO),

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROCKETMQ } from '../../lib/rocketmq/product';
 import { CommandResult, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 
@@ -39,12 +38,4 @@ it('an idle broker sleeps but stores the same', async () => {
     'transaction recorded',
     'sleeps afterwards',
   ]);
-});
-
-it('only an image without the patch gives a warning', async () => {
-  const command = ROCKETMQ.commands?.().imageWarnings ?? [];
-  expect(await runInImage(...command)).toMatchObject({ code: 0, output: '' });
-  const { code, output } = await runInImage('sh', '-c', 'rm /opt/rocketmq/*.patch; "$@"', 'sh', ...command);
-  expect(output).toContain('fix for lost messages');
-  expect(code).toBe(0);
 });

@@ -74,8 +74,7 @@ def wanted_group(group, _address, _holder, held):
   """Puts the options that the code names over the settings of an existing consumer group."""
   names = {'name': 'groupName', 'ordered': 'consumeMessageOrderly', 'retries': 'retryMaxTimes'}
   wanted = {**held, **{names[option]: group[option] for option in names if option in group}}
-  # Without the patch, a group that becomes ordered never gets the messages that wait for a retry.
-  if 'fifoTopics' in group and 'ordered' not in group and (not held or fifo.is_patched()):
+  if 'fifoTopics' in group and 'ordered' not in group:
     wanted['consumeMessageOrderly'] = True
   if group['name'] in GROUP_NAMES:
     wanted['groupSysFlag'] = held.get('groupSysFlag', 0) | FROM_FIRST_MESSAGE

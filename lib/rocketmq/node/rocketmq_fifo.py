@@ -5,19 +5,13 @@ broker groups, a failover or a change of their number would move it to another q
 RocketMQ's `orderTopicConf` does not prevent that, because a proxy leaves out a group that has no master.
 """
 
-from pathlib import Path
-
 from rocketmq_remoting import CLUSTER, Told
 
 WRITE = 2
-# A bit of topicSysFlag. With it, a broker that has delivery.patch rejects the messages of a FIFO topic.
+# A bit of topicSysFlag. With it, a broker rejects the messages of a FIFO topic; see delivery.patch.
 PAUSED = 0x10000
 # Lowering `groups` removes the last ones.
 FIRST_GROUP = min(CLUSTER["groups"])
-
-
-def is_patched() -> bool:
-    return Path("/opt/rocketmq/delivery.patch").exists()
 
 
 def is_fifo(topic: Told) -> bool:

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 import rocketmq_remoting as remoting
-from rocketmq_fifo import FIRST_GROUP, PAUSED, WRITE, is_patched, takes_fifo_messages
+from rocketmq_fifo import FIRST_GROUP, PAUSED, WRITE, takes_fifo_messages
 from rocketmq_offsets import list_subscriptions, read_offsets
 from rocketmq_remoting import CLUSTER, Told, Trouble
 
@@ -37,10 +37,9 @@ def list_spread(names: Collection[str], tables: Tables) -> dict[str, bool]:
 
 
 def describe_spread(name: str) -> str:
-    condition = "once its consumers have caught up" if is_patched() else "with this release's RocketMQ image"
     return (
         f"FIFO topic {name} takes messages in several broker groups, so a failover can break their order. "
-        f"A deploy converts it {condition}."
+        "A deploy converts it once its consumers have caught up."
     )
 
 
@@ -106,8 +105,7 @@ def drain(names: Collection[str], declared: Sequence[Told], change: Change) -> T
 
 def convert(spread: Mapping[str, bool], declared: Sequence[Told], change: Change) -> Iterator[str]:
     """Takes a result of `list_spread` and the consumer groups. Pauses no topic that has a backlog."""
-    if not spread or not is_patched():
-        yield from (f"WARNING: {describe_spread(name)}" for name in spread)
+    if not spread:
         return
     behind = await_readers([name for name in spread if not spread[name]], CLUSTER["groups"], declared)
     if ready := [name for name in spread if name not in behind]:

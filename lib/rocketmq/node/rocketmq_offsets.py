@@ -12,7 +12,7 @@ from rocketmq_remoting import Told
 
 SET_OFFSET, TOPICS, OFFSETS = 15, 21, 43
 NO_SUCH_GROUP = 26
-# A bit of groupSysFlag. With it, a broker that has delivery.patch starts a group at the first message.
+# A bit of groupSysFlag. With it, a broker starts a group at the first message; see delivery.patch.
 FROM_FIRST_MESSAGE = 0x10000
 # A returning master takes the offsets of a slave whose version is not older than its own.
 OLDEST_VERSION = {"stateVersion": 0, "counter": 0, "timestamp": 0}

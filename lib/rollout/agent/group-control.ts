@@ -3,7 +3,6 @@ import { Amount, describeAmounts } from '../rules/amounts';
 import { hasCommandQuota, QUOTA_INTERVAL_SECONDS } from '../rules/command-quota';
 import { IGroupControl, IHostControl } from '../rules/control';
 import { listSidecars } from './backup/backup-folder';
-import { findImageWarnings } from './engine/image-warnings';
 import { describeFailingWrites, warnOfDrift } from './health/closing-warnings';
 import { locateDrift, parseDrift } from './health/drift-lines';
 import { describeChanges, describeKeptValue, listRevertedPasswords } from './health/drift-text';
@@ -93,8 +92,7 @@ export function groupControlOf(
     const output = await Promise.all(
       sidecars.map(({ service }) => service.requireAnswer(command, ASK_SECONDS).catch(() => '')),
     );
-    const others = await Promise.all([findImageWarnings(group, hosts), warnOfDrift(group, servers)]);
-    const texts = [...new Set(output), ...others.flat()];
+    const texts = [...new Set(output), ...(await warnOfDrift(group, servers))];
     return texts.flatMap((text) => (text === '' ? [] : `Warning: ${text}`)).join('\n');
   };
   const unavailableWithout = async (host: string, stopped: readonly string[]): Promise<readonly string[]> => {

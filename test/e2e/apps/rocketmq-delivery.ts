@@ -7,6 +7,8 @@ import { dockerStack, Place } from './stack';
 /** Settings that the test passes to the program. */
 export interface DeliverySettings extends Place {
   readonly layout: Pick<brokers.RocketMqClusterProps, 'hosts' | 'groups' | 'copies' | 'replication'>;
+  /** @default the package's */
+  readonly image?: string | undefined;
   readonly topics: Readonly<Record<string, brokers.RocketMqTopicOptions>>;
   /** The topics that each consumer group is granted. A name with `*` is granted through `addAcl`. */
   readonly readers: Readonly<Record<string, readonly string[]>>;
@@ -15,7 +17,9 @@ export interface DeliverySettings extends Place {
 const SETTINGS = JSON.parse(readFileSync('settings.json', 'utf8')) as DeliverySettings;
 
 const app = new App();
-const { stack, platform } = dockerStack(app, SETTINGS);
+const images =
+  SETTINGS.image === undefined ? undefined : brokers.Images.onEngine({ rocketmq: SETTINGS.image });
+const { stack, platform } = dockerStack(app, SETTINGS, images);
 const cluster = new brokers.RocketMqCluster(stack, 'mq', {
   platform,
   name: `${SETTINGS.prefix}-mq`,

@@ -1,5 +1,8 @@
 /** Transactions, ordered groups and the start of a consumer group, on one host without options. */
+import { must, run } from '../../../scripts/command';
+import { engineImages } from '../../../scripts/engine-images';
 import { CLIENT_4, DeliveryCluster, numbered, SPRING_STARTER } from '../rocketmq/delivery-cluster';
+import { anotherBuild } from '../support/another-build';
 
 const cluster = new DeliveryCluster({
   prefix: 'e2e-rocket-delivery',
@@ -90,4 +93,15 @@ it('skips the backlog for a new group whose offsets were reset, as the manual sa
   await cluster.mqadmin('resetOffsetByTime -g news -t orders -s now');
   await cluster.send('orders', ['new']);
   expect(await cluster.receive('orders', 'news', (bodies) => bodies.includes('new'))).toEqual(['new']);
+});
+
+it('rejects an image without the patches before it changes a server', async () => {
+  const image = `${cluster.settings.prefix}:unpatched`;
+  onTestFinished(async () => void (await run('docker', ['rmi', image])));
+  await anotherBuild(engineImages().rocketmq, image, 'RUN rm /opt/rocketmq/delivery.patch');
+  const listStarts = async (): Promise<string> =>
+    must('docker', 'inspect', '--format={{.State.StartedAt}}', ...(await cluster.listBrokers()));
+  const starts = await listStarts();
+  expect(await cluster.errorOf({ image })).toContain('it is missing the patches of images/rocketmq');
+  expect(await listStarts()).toBe(starts);
 });

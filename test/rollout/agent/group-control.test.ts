@@ -1,5 +1,4 @@
 import { GroupBackup } from '../../../lib/core/model/product/backup';
-import { OperatorSpec } from '../../../lib/core/model/product/operator';
 import { groupControl } from '../../../lib/docker/agent/docker-hosts';
 import { AgentGroup } from '../../../lib/docker/agent/request';
 import { AGENT_GROUP, FakeEngine } from '../../docker/fake-engine';
@@ -36,18 +35,6 @@ describe('a command of a group', () => {
       'Warning: wrong key',
     );
     expect(await groupControl(engine, { ...AGENT_GROUP, hosts }).warnings?.()).toBe('');
-  });
-
-  it('warns once about an image, with the hosts that have its defect', async () => {
-    const hosts = ['app-1', 'app-2', 'app-3', 'app-4'].flatMap((name) =>
-      AGENT_GROUP.hosts.slice(0, 1).map((host) => ({ ...host, name })),
-    );
-    const answers = [{ stdout: 'no fix\n' }, { code: 1 }, { stdout: '' }, { stdout: 'no fix\n' }];
-    const engine = new FakeEngine((line) => (line.includes('defects') ? answers.shift() : undefined));
-    const operator = { imageWarnings: ['defects'] } as Partial<OperatorSpec> as OperatorSpec;
-    expect(await groupControl(engine, { ...AGENT_GROUP, hosts, operator }).warnings?.()).toBe(
-      'Warning: app-1, app-4: no fix',
-    );
   });
 
   it('reads the amounts of all servers, also from a command that fails later', async () => {

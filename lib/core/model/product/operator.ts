@@ -138,12 +138,6 @@ export interface ProductCommands {
    * @default only the elapsed time is shown
    */
   readonly progress?: Command;
-  /**
-   * Prints a line for each known defect of the image, for `status` and the end of a roll-out. It runs in the
-   * first service of every host.
-   * @default there are none
-   */
-  readonly imageWarnings?: Command;
 }
 
 /** What the `cdktf-brokers` commands need to know about a group, besides its hosts. */

@@ -25,7 +25,6 @@ export function createQuestionnaire({ declared, hosts, services }: ReachedGroup)
       .slice(0, coordinators)
       .some((each) => each.service === service);
     const isServer = service.name === commandService;
-    const isFirst = services.find((each) => each.host === host)?.service === service;
     const { wrapper = [], input } = service.declared.otherStacks ?? {};
     const drift: Question | undefined = driftCommand && {
       command: [...wrapper, ...driftCommand],
@@ -41,7 +40,6 @@ export function createQuestionnaire({ declared, hosts, services }: ReachedGroup)
         // A warning may name the cause of an alarm.
         warnings: ask(operator?.warnings, 'running'),
       }),
-      ...(isFirst && { imageWarnings: ask(operator?.imageWarnings, 'running') }),
       ...(service.name === BACKUP_SIDECAR && {
         backup: ask(backup && [...backup.keeper, 'state'], 'running'),
       }),

@@ -1,5 +1,4 @@
 import { CommandResult } from '../../agent/engine/engine';
-import { mergeImageWarnings } from '../../agent/engine/image-warnings';
 import { ServiceReport } from '../../agent/health/host-status';
 import { warnOfSystemDisks } from '../../agent/health/system-disk';
 import { DeclaredGroup } from '../../agent/request';
@@ -16,12 +15,6 @@ export async function collectWarnings(
   );
   return [
     ...warnOfSystemDisks(reports.map(({ status }) => status)),
-    ...mergeImageWarnings(
-      reports.map(({ status, answers }) => ({
-        name: status.host,
-        lines: listLines(answers['imageWarnings']),
-      })),
-    ),
     ...(await listSingleReplicas(declared, healthy)),
     ...reports.flatMap(({ status, answers }) =>
       listLines(answers['warnings']).map((line) => `${status.host}: ${line}`),
