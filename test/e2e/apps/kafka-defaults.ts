@@ -8,12 +8,14 @@ import { dockerStack, Place } from './stack';
 export interface KafkaDefaultsSettings extends Place {
   /** Those of the topic `grown`. */
   readonly partitions: number;
+  /** @default 3 */
+  readonly hosts?: number;
   /** @default none */
   readonly settings?: Readonly<Record<string, number>>;
 }
 
 const SETTINGS = JSON.parse(readFileSync('settings.json', 'utf8')) as KafkaDefaultsSettings;
-const { prefix, partitions, settings } = SETTINGS;
+const { prefix, hosts, partitions, settings } = SETTINGS;
 
 const app = new App();
 const { stack, platform } = dockerStack(app, SETTINGS);
@@ -21,6 +23,7 @@ const cluster = new brokers.KafkaCluster(stack, 'kafka', {
   platform,
   name: `${prefix}-it`,
   readyTimeoutSeconds: 900,
+  ...(hosts !== undefined && { hosts }),
   ...(settings && { settings }),
 });
 const user = cluster.addUser('app');
