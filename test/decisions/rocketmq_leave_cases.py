@@ -148,6 +148,7 @@ def read_progress() -> str:
     remove_orders({"billing": {}}, later={40: PROGRESS[40]}, files={"/run/rocketmq/": ""})()
     return locate("/run/rocketmq/leaving").read_text()
 
+GRANTED = {"/etc/rocketmq/readers.json": json.dumps({"billing": ["orders"]})}
 
 CASES: list[Case] = [
     ("it records how many of the messages were read", read_progress, "a 8 10"),
@@ -174,6 +175,12 @@ CASES: list[Case] = [
         "and if the consumer group has offsets only on another broker group",
         remove_orders({"mail": READ}, offsets_on_b={"orders@billing": READ}),
         unread(10),
+    ),
+    ("or has a grant and has never connected", remove_orders({"mail": READ}, files=GRANTED), unread(10)),
+    (
+        "a grant does not count if its group reads only other topics",
+        remove_orders({"mail": READ}, files=GRANTED, offsets_on_b={"other@billing": READ}),
+        LEAVES,
     ),
     (
         "what is unread on another broker group does not count",

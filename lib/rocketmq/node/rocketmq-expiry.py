@@ -45,7 +45,7 @@ class Unread(NamedTuple):
 def list_readers(broker: str) -> Iterator[tuple[str, str, dict[str, int]]]:
     """Lists group, topic and offsets. Dead letters that no group reads count for the group that failed them."""
     topics = remoting.told(broker, ALL_TOPICS, signed=True)["topicConfigTable"]
-    # The offsets of a deleted group remain on slaves, and return when one becomes the master.
+    # The offsets of a deleted group can remain.
     groups = remoting.told(broker, ALL_GROUPS, signed=True)["subscriptionGroupTable"]
     unread = {topic for topic in topics if topic.startswith(DEAD_LETTERS)}
     granted = json.loads(remoting.text_if_any(READERS) or "{}")

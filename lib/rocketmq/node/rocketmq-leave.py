@@ -8,6 +8,7 @@
 # may lack the brokers of an interrupted growth, and have those that an interrupted shrink has removed.
 # MIN_IN_SYNC has the declared minInSyncReplicas.
 import contextlib, functools, json, os, sys, time
+from pathlib import Path
 
 sys.dont_write_bytecode = True
 import rocketmq_departure as departure
@@ -17,6 +18,7 @@ from rocketmq_unread import Offsets, count_unread
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
 ALL_TOPICS, ALL_OFFSETS, ALL_GROUPS, HIGHEST, LOWEST, TIMED, LEVELS = 21, 43, 201, 30, 31, 61, 45
 STAYS = 3
+READERS = Path('/etc/rocketmq/readers.json')
 LEAVING = [word for word in sys.argv[1:] if not word.startswith('--declared=')]
 DECLARED = next((json.loads(word.partition('=')[2]) for word in sys.argv[1:] if word not in LEAVING), CLUSTER['groups'])
 # Holds messages that wait for a retry or a delay level: level 1 in queue 0, and so on.
@@ -89,6 +91,10 @@ def read_subscriptions(group: str, staying: dict[str, list[str]]) -> Offsets:
       # An interrupted shrink may have stopped a group that leaves too.
       if staying[other]:
         raise
+  # A declared group that has never connected will start at the first message.
+  own, granted = remoting.master_of(group), json.loads(remoting.text_if_any(READERS) or '{}')
+  waiting = (granted.keys() & read_groups(own)) - {key.split('@')[1] for key in [*keys, *read_offsets(own)]}
+  keys += [f'{topic}@{name}' for name in waiting for topic in granted[name]]
   return {key: {} for key in keys}
 
 def empty(group, staying):

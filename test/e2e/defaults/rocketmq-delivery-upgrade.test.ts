@@ -5,7 +5,7 @@ import { DeliveryCluster, numbered, PROGRAM } from '../rocketmq/delivery-cluster
 import { request, whichever } from '../rocketmq/servers';
 import { EarlierVersion } from '../support/earlier-version';
 
-const [SET_OFFSET, OFFSETS, TOPIC] = [15, 43, 351];
+const [SET_OFFSET, OFFSETS, PUT_GROUP, TOPIC] = [15, 43, 200, 351];
 const [READ_ONLY, READ_WRITE] = [4, 6];
 const SOON = { timeout: 90_000, interval: 2000 };
 const SPREAD = 'FIFO topic steps takes messages in several broker groups';
@@ -53,12 +53,21 @@ async function countOffsetHolders(key: string): Promise<number> {
 
 const findMaster = async (): Promise<string> => whichever(await cluster.listBrokers('a'), 'master of')(0);
 
+async function createAndDeleteGroup(name: string): Promise<void> {
+  const master = await findMaster();
+  await request(master, PUT_GROUP, {}, JSON.stringify({ groupName: name }));
+  await request(master, SET_OFFSET, { consumerGroup: name, topic: 'orders', queueId: 0, commitOffset: 1 });
+  await expect.poll(() => countOffsetHolders(`orders@${name}`), SOON).toBe(2);
+  await cluster.mqadmin(`deleteSubGroup -c CLUSTER -g ${name} -r true`);
+}
+
 beforeAll(async () => {
   earlier = await EarlierVersion.at('2523aad6', { onEngine: false, program: `${PROGRAM}.ts` });
   cluster.use(earlier.compiled(PROGRAM));
   await cluster.mustApply();
+  await createAndDeleteGroup('first');
   await cluster.mqadmin('updateTopic -c CLUSTER -t steps -a +message.type=FIFO');
-  await expect.poll(() => listPermissions('b'), SOON).toEqual([READ_WRITE, READ_WRITE]);
+  await vi.waitUntil(async () => !(await listPermissions('b')).includes(READ_ONLY), SOON);
   await cluster.send(
     'steps',
     takeSteps(() => sentSteps < 5 * PARCELS),
@@ -67,6 +76,7 @@ beforeAll(async () => {
   expect(await cluster.findMissing('orders', 'billing', ORDERS)).toEqual([]);
   await cluster.send('labels', ['label 0']);
   await cluster.leaveUnacknowledged('labels', 'printing');
+  expect(await countOffsetHolders('orders@first')).toBe(1);
   cluster.useCurrentRelease();
   upgrade = await cluster.outputOf({});
 });
@@ -122,13 +132,10 @@ it('converts the topic under traffic, also if that deploy is killed, and keeps t
   await cluster.succeeds('status');
 });
 
-it("deletes a group's offsets on the slaves too", async () => {
-  await cluster.mqadmin('updateSubGroup -c CLUSTER -g own');
-  const offset = { consumerGroup: 'own', topic: 'orders', queueId: 0, commitOffset: 1 };
-  await request(await findMaster(), SET_OFFSET, offset);
-  await expect.poll(() => countOffsetHolders('orders@own'), SOON).toBe(2);
-  await cluster.mqadmin('deleteSubGroup -c CLUSTER -g own -r true');
-  await expect.poll(() => countOffsetHolders('orders@own'), SOON).toBe(0);
+it('drops the offsets of a deleted group on the slaves, also those that 0.7.0 has left', async () => {
+  await createAndDeleteGroup('second');
+  for (const group of ['first', 'second'])
+    await expect.poll(() => countOffsetHolders(`orders@${group}`), SOON).toBe(0);
 });
 
 it('delivers everything to a late group, and nothing twice to another, after growth and a failover', async () => {
