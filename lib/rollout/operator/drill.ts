@@ -65,7 +65,7 @@ export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
 async function assertSpareReplicas(group: ReachedGroup): Promise<void> {
   const { name, hosts } = group.declared;
   if (hosts.length < 2) throw new AgentError(`${name} has only one host, so it cannot fail over.`);
-  const reports = await group.ask((_, service) => createStopQuestion(service));
+  const reports = await group.ask(createStopQuestion);
   const problems = group
     .addUnreachable(reports.map(addStopAnswer))
     .flatMap((status) =>

@@ -2,7 +2,10 @@
 import { must, run } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { CLIENT_4, DeliveryCluster, numbered, SPRING_STARTER } from '../rocketmq/delivery-cluster';
+import { request } from '../rocketmq/servers';
 import { anotherBuild } from '../support/another-build';
+
+const QUERY_OFFSET = 14;
 
 const cluster = new DeliveryCluster({
   prefix: 'e2e-rocket-delivery',
@@ -83,7 +86,9 @@ it('delivers the backlog of queues that an interrupted deploy has added, and rep
   const later = numbered('later', 120);
   await cluster.send('orders', later);
   await cluster.ageMessages();
-  expect(await cluster.mqadmin('consumerProgress -g billing -t orders')).toMatch(/Diff Total: 120\b/);
+  const [broker = ''] = await cluster.listBrokers();
+  const queue = { consumerGroup: 'billing', topic: 'orders', queueId: 11, setZeroIfNotFound: false };
+  expect((await request(broker, QUERY_OFFSET, queue))[0].extFields).toMatchObject({ offset: '0' });
   const received = await cluster.receive('orders', 'billing', ({ length }) => length >= 120);
   expect(received.sort()).toEqual(later.toSorted());
 });

@@ -26,7 +26,7 @@ export interface ServiceReport {
 }
 
 /** Chooses the questions for a service. @param down the hosts that are known to be down */
-export type Questionnaire = (host: string, service: ContainerService, down: readonly string[]) => Questions;
+export type Questionnaire = (service: ContainerService, down: readonly string[]) => Questions;
 
 type Health = Omit<HealthCheck, 'without'>;
 
@@ -78,7 +78,7 @@ export async function collectReports(
       const isOther = (name: string): boolean => name !== host;
       const ask = (down: readonly string[], peers: readonly string[] = []): Promise<StatusReply> =>
         service
-          .status({ without: down.filter(isOther), peers, questions: chooseQuestions(host, service, down) })
+          .status({ without: down.filter(isOther), peers, questions: chooseQuestions(service, down) })
           .catch((error: unknown) => createEmptyReply(describeFailure(error)));
       const [early, state, down] = await Promise.all([
         isBatched ? ask(gone, names.filter(isOther)) : undefined,

@@ -19,7 +19,7 @@ export function createQuestionnaire({ declared, hosts, services }: ReachedGroup)
   const { operator, backup, commandService, driftCommand, joinsEachHost = false } = declared;
   const servers = services.filter(({ service }) => service.name === commandService);
   const coordinators = areBatched(hosts.reached) ? 2 : 1;
-  return (host, service, down) => {
+  return (service, down) => {
     const isCoordinator = servers
       .filter((each) => !down.includes(each.host))
       .slice(0, coordinators)
