@@ -48,7 +48,7 @@ it('keeps messages for seven days', async () => {
 it('names a group whose unread messages or dead letters are near their expiry', async () => {
   await receiveAll(login, 'orders', (await sendNumbered(login, 'read', 32)).length);
   await sendNumbered(login, 'unread', 50);
-  for (const topic of ['payments', '%DLQ%payments'])
+  for (const topic of ['audit', '%DLQ%audit'])
     expect(await sendTo(await masterOf(/broker-b/), topic)).toMatchObject({ code: 0 });
   expect(await cluster.succeeds('status')).not.toContain('consumer group');
   // No test can wait for the shortest retention that the code accepts. The only log file is never deleted.
@@ -61,8 +61,8 @@ it('names a group whose unread messages or dead letters are near their expiry', 
     /warning: consumer group orders has not read messages of topic orders.*: 50 will be/,
   );
   // This group has never connected.
-  expect(output).toMatch(/warning: consumer group payments has not read messages .*: 1 will be/);
-  expect(output).toMatch(/warning: consumer group payments has unread dead letters in .*: 1 will be/);
+  expect(output).toMatch(/warning: consumer group audit has not read messages .*: 1 will be/);
+  expect(output).toMatch(/warning: consumer group audit has unread dead letters in .*: 1 will be/);
 });
 
 it('loses no acknowledged message in a power cut of all hosts', async () => {

@@ -2,6 +2,7 @@
 import { App } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import * as brokers from '../../../lib';
+import { FrugalRocketMq } from './frugal-java';
 import { useDevices } from './memory-disks';
 import { dockerStack, Place } from './stack';
 
@@ -10,13 +11,13 @@ const { prefix } = SETTINGS;
 
 const app = new App();
 const { stack, platform } = dockerStack(app, SETTINGS);
-const cluster = new brokers.RocketMqCluster(stack, 'rocketmq', {
+const cluster = new FrugalRocketMq(stack, 'rocketmq', {
   platform,
   name: `${prefix}-it`,
   readyTimeoutSeconds: 900,
 });
 const user = cluster.addUser('app');
-for (const name of ['orders', 'payments']) {
+for (const name of ['orders', 'payments', 'audit']) {
   const topic = cluster.addTopic(name);
   topic.grantProduce(user);
   topic.grantConsume(user, { groups: [cluster.addConsumerGroup(name)] });
