@@ -31,7 +31,7 @@ export class ServersStack extends TerraformStack {
       listeners: orders.listeners(),
       floatingAddress,
     });
-    const cache = new ValkeyReplication(this, 'cache', { platform, downAfterMilliseconds: 5000 });
+    const cache = new ValkeyReplication(this, 'cache', { platform });
     cache.addUser('app');
 
     const outputs = {

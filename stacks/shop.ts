@@ -36,7 +36,6 @@ export class ShopStack extends TerraformStack {
     const valkey = new ValkeyReplication(this, 'valkey', {
       platform,
       name: `${id}-valkey`,
-      downAfterMilliseconds: 5000,
     });
     const cashier = valkey.addUser('shop', { keys: ['cart:*'] });
 

@@ -24,9 +24,9 @@ export class ValkeyStack extends ProductStack {
   public constructor(scope: Construct, id: string, props: ValkeyStackProps) {
     super(scope, id);
     const placed = this.place('valkey', props);
-    this.replication = new ValkeyReplication(this, 'valkey', { downAfterMilliseconds: 5000, ...placed });
+    this.replication = new ValkeyReplication(this, 'valkey', placed);
     const password = this.createAppPassword();
-    this.replication.addUser('app', { password, channels: ['app:*'] });
+    this.replication.addUser('app', { password });
     this.output('sentinels', this.replication.sentinels.join(','));
     this.output('primary_name', this.replication.primaryName);
     this.outputLogins(this.replication, password);

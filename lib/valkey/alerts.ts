@@ -121,6 +121,7 @@ function replicationAlerts(series: Series): readonly AlertRule[] {
   // The answer's text is a label. VictoriaMetrics shows a previous one for minutes if only a digit differs.
   const quorum = `max(last_over_time(${series('redis_sentinel_master_ckquorum_status')}[30s]))`;
   const link = selectCurrent(series, series('redis_master_link_up'));
+  const discarded = `max by (host) (${series('brokers_discarded_writes')})`;
   return [
     {
       ...common,
@@ -141,6 +142,18 @@ function replicationAlerts(series: Series): readonly AlertRule[] {
         en: 'Too few sentinels reach each other to replace the primary',
         zh: '可互通的哨兵数量不足，无法进行主从切换',
       },
+    },
+    {
+      name: 'WritesDiscarded',
+      expression: `${discarded} > 0`,
+      measuredBy: defineMeasurement(discarded, 'host'),
+      forSeconds: 0,
+      severity: 'critical',
+      summary: {
+        en: 'A failover discarded about {value} writes that only {host} had',
+        zh: '主从切换丢弃了约 {value} 次仅存在于 {host} 的写入',
+      },
+      next: 'status',
     },
     {
       name: 'ReplicaWithoutLink',

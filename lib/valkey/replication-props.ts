@@ -56,9 +56,8 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
    *
    * A change restarts only the sentinels. A primary on a removed host hands over first. If a growth is
    * interrupted, deploy either number again. With more than three hosts, `WAIT 1` also confirms the lost
-   * writes of a primary that is isolated together with a replica.
-   *
-   * A primary that returns during its failover also loses writes for longer with more hosts.
+   * writes of a primary that is isolated together with a replica, unless `min-replicas-to-write` in
+   * `settings` is half of the hosts, rounded down.
    *
    * One host of three takes no writes, even after `recover`: returning sentinels would be a majority, and
    * could overwrite those writes.
@@ -98,12 +97,12 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
   readonly memoryMiB?: number;
   /**
    * How long the primary may be unresponsive before the sentinels replace it, 500 to 600,000. It must exceed
-   * the slowest command or script, and the longest disk stall: a primary that wakes up during its failover
-   * loses writes, even those that `WAIT 1` has confirmed. `init` writes 5000. A change needs no restart.
+   * the slowest command or script, and the longest disk stall, because a primary is killed once the
+   * sentinels give it up. A change needs no restart.
    *
    * After a crash, writes stop for 2 to 3 s longer than this. A primary that is stopped, as by `docker stop`
    * or a reboot, hands over first and does not wait for it.
-   * @default 1500
+   * @default 5000
    */
   readonly downAfterMilliseconds?: number;
   /**
@@ -123,7 +122,8 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
    * - `maxmemory-clients 20%`, and `client-output-buffer-limit normal`: a client that stops reading is
    *   disconnected. Your own `maxmemory-clients` replaces both.
    * - `maxmemory-policy noeviction`: a full server rejects writes instead of dropping keys.
-   * - `min-replicas-to-write 1`, `min-replicas-max-lag 2`: an isolated primary rejects writes within 4 s.
+   * - `min-replicas-to-write 1`, `min-replicas-max-lag 2`: a primary rejects writes within half a second if
+   *   it reaches no replica's host, and within 4 s if no replica answers.
    * - `repl-diskless-sync-delay 0`: a new primary accepts no writes until a replica has its data.
    * - `save ""`: the append-only file replaces snapshots.
    *

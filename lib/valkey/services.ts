@@ -167,8 +167,11 @@ function withHandOver(server: ServiceSpec, group: ValkeyGroup): ServiceSpec {
       ...server.scripts,
       ...['valkey-disk', 'valkey-role', 'valkey-trial', 'valkey-hand-over', 'run-server'].map(bootScript),
       { ...bootScript('valkey-fits'), needsRollOut: true },
-      optionalScript('valkey-aof'),
+      ...['valkey-aof', 'valkey-watchdog', 'valkey-fate', 'valkey-offsets', 'valkey-discarded'].map(
+        optionalScript,
+      ),
     ],
+    reports: [{ command: [`${SCRIPTS_DIRECTORY}/valkey-discarded`, 'metrics'], everySeconds: 10 }],
     operations: {
       ...server.operations,
       check: [`${SCRIPTS_DIRECTORY}/valkey-trial`],

@@ -28,7 +28,7 @@ export function settingsOf(
   props: ValkeyReplicationProps,
   common: CommonSettings<ValkeyVersion>,
 ): ReplicationSettings {
-  const { hosts = MIN_HOSTS, tls, memoryMiB = 1024, downAfterMilliseconds = 1500 } = props;
+  const { hosts = MIN_HOSTS, tls, memoryMiB = 1024, downAfterMilliseconds = 5000 } = props;
   assertLimits(subject, { memoryMiB });
   assertHosts(subject, hosts);
   assertHostsTrust(subject, tls);

@@ -37,15 +37,16 @@ export interface ValkeyUserOptions {
    * sentinels.
    *
    * Celery, Redisson and the indexed sessions of Spring Session need `*`. RQ needs `rq:pubsub:*`.
-   * @default none
+   * @default ['*'] if the user has all keys, and `commands` deny only dangerous ones. Otherwise none
    */
   readonly channels?: readonly string[];
   /**
    * ACL rules for commands and categories, in order, e.g. `['+@read', '-keys']`. They replace the default,
-   * which excludes `KEYS`, `SORT`, `FLUSHDB`, `CONFIG GET` and `CLIENT LIST`. BullMQ needs the last one only
-   * for `getWorkers`. Spring needs `KEYS` to clear a cache.
+   * which excludes `SORT`, `FLUSHDB` and `CONFIG GET`.
    *
-   * `KEYS` blocks the server while it scans all keys.
+   * Spring needs `KEYS` to clear a cache, and BullMQ needs `CLIENT LIST` for `getWorkers`. They show all keys
+   * and all clients, so a user with limited `keys` does not get them by default. `KEYS` blocks the server while
+   * it scans.
    *
    * The user `default` always has all write commands, including `FLUSHALL`, because a starting server replays
    * transactions as that user.
@@ -55,7 +56,7 @@ export interface ValkeyUserOptions {
    *
    * A key or channel name may contain a session id, so `status` shows only its leading words, up to the first
    * colon.
-   * @default ['+@all', '-@dangerous', '+info', '+role']
+   * @default ['+@all', '-@dangerous', '+info', '+role'], and with all keys also '+keys' and '+client|list'
    */
   readonly commands?: readonly string[];
 }
@@ -108,6 +109,8 @@ const PASSWORD_FORM: SecretForm = { pattern: '[!-~]+', rule: 'must be printable 
 const SENTINEL_CHANNEL = '__sentinel__:hello';
 /** Client libraries ask `INFO` and `ROLE` when they connect. */
 const HARMLESS = ['-@dangerous', '+info', '+role'];
+/** Spring clears a cache with `KEYS`, and BullMQ finds its workers with `CLIENT LIST`. */
+const FOR_FRAMEWORKS = ['+keys', '+client|list'];
 /** Allows every subscription, and publishing to all channels but the sentinels' and their like. */
 const ALL_CHANNELS = ['&[^_]*', '&_[^_]*', '&__[^s]*', '(&* +subscribe +psubscribe +ssubscribe)'];
 /** Covers all that the append-only file can hold. */
@@ -147,10 +150,12 @@ export function accountOf({ name, password }: Login, rules: Rules): Account {
  *   on the writes of `default`
  */
 export function rulesOf(subject: ErrorSubject, name: string, options: ValkeyUserOptions): Rules {
-  const { keys = ['*'], channels = [], commands = ['+@all', ...HARMLESS] } = options;
+  const { keys = ['*'] } = options;
   assertEntries(subject, `keys of user ${name}`, keys, PATTERN);
-  assertEntries(subject, `channels of user ${name}`, channels, PATTERN);
+  const { commands = ['+@all', ...HARMLESS, ...(keys.includes('*') ? FOR_FRAMEWORKS : [])] } = options;
   assertEntries(subject, `commands of user ${name}`, commands, COMMAND);
+  const { channels = keys.includes('*') && !areRestricted(commands) ? ['*'] : [] } = options;
+  assertEntries(subject, `channels of user ${name}`, channels, PATTERN);
   const wide = channels.find((pattern) => pattern !== '*' && coversSentinelChannel(pattern));
   if (wide !== undefined) {
     throw new ValidationError(
@@ -169,10 +174,14 @@ export function rulesOf(subject: ErrorSubject, name: string, options: ValkeyUser
   };
 }
 
+/** Whether the rules deny more than the dangerous commands. */
+function areRestricted([first, ...others]: readonly string[]): boolean {
+  return first !== '+@all' || others.some((rule) => rule.startsWith('-') && rule !== '-@dangerous');
+}
+
 /** A start replays transactions as the user `default`, and drops the commands that this user may not run. */
 function assertReplays(subject: ErrorSubject, keys: readonly string[], commands: readonly string[]): void {
-  const [first, ...others] = commands;
-  const narrows = first !== '+@all' || others.some((rule) => rule.startsWith('-') && rule !== '-@dangerous');
+  const narrows = areRestricted(commands);
   if (keys.includes('*') && !narrows) return;
   throw new ValidationError(
     subject,

@@ -1,8 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ValkeySettings } from '../../test/e2e/apps/products';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
-import { begin, end, Fault } from '../../test/e2e/checker/fault';
+import { Fault } from '../../test/e2e/checker/fault';
 import {
   kill,
   killAll,
@@ -16,29 +14,33 @@ import {
 import { cutOff } from '../../test/e2e/checker/network-cut';
 import { Promises } from '../../test/e2e/checker/promises';
 import { broken } from '../../test/e2e/checker/report';
-import { Deployment } from '../../test/e2e/support/deployment';
 import { takeAway } from '../../test/e2e/support/take-away';
-import { CheckedValkey, PAIR_CLIENTS, PUBLISHERS, serverOn, servicesOf } from '../valkey/checked';
-import { WRITES_PER_SECOND } from '../../test/e2e/valkey/checked-clients';
+import {
+  CheckedValkey,
+  PAIR_CLIENTS,
+  serverOn,
+  servicesOf,
+  stallProcess,
+} from '../../test/e2e/valkey/checked';
+import { DefaultReplication } from '../../test/e2e/valkey/default-replication';
+import { Disks } from '../recovery/disks';
 
-const PREFIX = 'e2e-check-val';
-/** The default of `downAfterMilliseconds`, and the value that `init` writes. */
-const [DEFAULT_SECONDS, INIT_SECONDS] = [1.5, 5];
+/** The default of `downAfterMilliseconds`. */
+const TIMEOUT_SECONDS = 5;
 const CUT = 'cut primary off';
 const STOP_HOST = 'stop host of the primary';
-/** The longest time for which a primary accepts writes after its replicas have stopped responding. */
-const SECONDS_ALONE = 4;
+/** What release 0.7.0 loses without `WAIT` in one round of these faults; see `docs/figures.md`. */
+const LOST_BY_0_7 = 383;
 const ALWAYS: Promises = { reordered: { atMost: 0 }, unhealed: { atMost: 0 } };
+const TIMEOUT_MILLISECONDS = CHECK_TIMEOUT_MILLISECONDS + 300_000;
 
-const deployment = new Deployment<ValkeySettings>(
-  { prefix: PREFIX, subnet: '172.26.65.0/24', downAfterMilliseconds: 1000 * DEFAULT_SECONDS },
-  'valkey',
-);
+const deployment = new DefaultReplication({ prefix: 'e2e-check-val', subnet: '172.26.65.0/24' });
+const disks = new Disks(deployment);
 let valkey: CheckedValkey;
 
 /** Adds that clients of the pair write again at most 4.5 s after the sentinels' timeout. */
-function promiseFailover(timeoutSeconds: number): Promises {
-  const inTime = { [PAIR_CLIENTS]: { atMost: timeoutSeconds + 4.5 } };
+function promiseFailover(): Promises {
+  const inTime = { [PAIR_CLIENTS]: { atMost: TIMEOUT_SECONDS + 4.5 } };
   const names = ['kill primary', 'pause primary', 'crash primary', CUT];
   // A primary that is stopped hands over, so the timeout does not matter.
   const atOnce = { [PAIR_CLIENTS]: { atMost: 2.5 } };
@@ -46,9 +48,9 @@ function promiseFailover(timeoutSeconds: number): Promises {
   return { ...ALWAYS, waits: { ...Object.fromEntries(names.map((name) => [name, inTime])), ...stops } };
 }
 
-function faults(timeoutSeconds: number): Fault[] {
+function faults(): Fault[] {
   // Longer than any wait limit, so that a limit is met by the failover and not by the old primary's return.
-  const untilFailover = [timeoutSeconds + 7.5, timeoutSeconds + 9.5] as const;
+  const untilFailover = [TIMEOUT_SECONDS + 7.5, TIMEOUT_SECONDS + 9.5] as const;
   const { primary, replica, hosts } = valkey;
   return [
     killTogether('kill primary', (draw) => primary(draw).then(servicesOf), untilFailover),
@@ -62,88 +64,67 @@ function faults(timeoutSeconds: number): Fault[] {
     killTogether('kill replica', (draw) => replica(draw).then(servicesOf)),
     killAll(hosts.flatMap(servicesOf)),
     restartAll(hosts.flatMap(servicesOf)),
+    disks.powerCut(),
+    stallProcess('stall primary briefly', serverOn(primary), [2, 3]),
+    until(valkey.awaitFailover(), stallProcess('stall primary', serverOn(primary), [0, 1])),
   ];
 }
 
-/** Freezes the primary for about the sentinels' timeout, so that it wakes up during its failover. */
-function stalls(): Fault[] {
-  const stall = until(valkey.awaitFailover(), pause('stall primary', serverOn(valkey.primary), [0, 1]));
-  // The second replica follows the old primary for under a second, which one stall may miss.
-  return [stall, stall, stall];
+/** Freezes the primary together with its watchdog, so that both wake up during the failover. */
+function freeze(): Fault {
+  return until(valkey.awaitFailover(), pause('freeze primary', serverOn(valkey.primary), [0, 1]));
 }
 
 beforeAll(async () => {
+  await disks.create();
   await deployment.mustApply();
-  valkey = new CheckedValkey(`${PREFIX}-valkey`, await deployment.outputs());
+  valkey = await deployment.checked();
 });
 
-afterAll(() => takeAway(deployment));
+afterAll(async () => {
+  await takeAway(deployment);
+  await disks.remove();
+});
 
 describe('Valkey under the checker', () => {
   it(
-    'loses the last seconds of a primary that is cut off, where the primary confirms alone',
+    'loses at most a fifth of what release 0.7.0 loses without WAIT, and status reports it',
     async () => {
       const outcome = await check({
         ...valkey.workload('primary'),
         architecture: 'valkey',
-        faults: faults(DEFAULT_SECONDS),
+        faults: [...faults(), freeze()],
         promises: (findings) => {
-          const cuts = findings.faults.filter(({ fault }) => fault === CUT).length;
-          const writesPerSecond = PUBLISHERS * WRITES_PER_SECOND;
-          const lost = { atMost: cuts * SECONDS_ALONE * writesPerSecond };
-          return { ...promiseFailover(DEFAULT_SECONDS), lost };
+          const rounds = findings.faults.filter(({ fault }) => fault === CUT).length;
+          return {
+            ...promiseFailover(),
+            lost: { atLeast: 1, atMost: Math.floor((rounds * LOST_BY_0_7) / 5) },
+          };
         },
       });
+      const reported = await deployment.countDiscarded();
+      console.log(`status reports ${reported} discarded writes`);
+      expect(reported).toBeGreaterThanOrEqual(outcome.findings.lost);
       expect(broken(outcome)).toEqual([]);
-      expect(outcome.findings.lost).toBeGreaterThan(0);
       expect(outcome.findings.confirmed).toBeGreaterThan(1000);
     },
-    CHECK_TIMEOUT_MILLISECONDS + 300_000,
+    TIMEOUT_MILLISECONDS,
   );
 
   it(
-    'loses no write that WAIT 1 has confirmed, if the primary stays away until it is replaced',
+    'loses no write that WAIT 1 has confirmed, unless the watchdog is frozen too',
     async () => {
       const outcome = await check({
         ...valkey.workload('replica'),
         architecture: 'valkey-wait',
-        faults: faults(DEFAULT_SECONDS),
-        promises: { ...promiseFailover(DEFAULT_SECONDS), lost: { atMost: 0 } },
+        faults: faults(),
+        promises: { ...promiseFailover(), lost: { atMost: 0 } },
       });
       expect(broken(outcome)).toEqual([]);
       expect(outcome.findings.confirmed).toBeGreaterThan(1000);
       expect((await deployment.plan()).output).toContain('No changes.');
     },
-    CHECK_TIMEOUT_MILLISECONDS + 300_000,
-  );
-});
-
-describe('Valkey under the checker, with the timeout of new projects', () => {
-  beforeAll(() => deployment.outputOf({ downAfterMilliseconds: 1000 * INIT_SECONDS }));
-
-  it('keeps its primary through a stall of half the timeout', async () => {
-    const primary = await valkey.primary(0);
-    const injection = await pause('short stall', serverOn(valkey.primary)).aim(0);
-    await begin(injection);
-    await sleep(500 * INIT_SECONDS);
-    await end(injection);
-    // A failover that the stall has caused would be over by now.
-    await sleep(3000);
-    expect(await valkey.primary(0)).toBe(primary);
-  });
-
-  it(
-    'loses writes that WAIT 1 has confirmed, if the primary wakes up during its failover',
-    async () => {
-      const outcome = await check({
-        ...valkey.workload('replica'),
-        architecture: 'valkey-stall',
-        faults: stalls(),
-        promises: { ...ALWAYS, lost: { atLeast: 1 } },
-      });
-      expect(broken(outcome)).toEqual([]);
-    },
-    CHECK_TIMEOUT_MILLISECONDS + 300_000,
+    TIMEOUT_MILLISECONDS,
   );
 
   it(
@@ -152,27 +133,12 @@ describe('Valkey under the checker, with the timeout of new projects', () => {
       const outcome = await check({
         ...valkey.workload('all replicas'),
         architecture: 'valkey-wait-all',
-        faults: [...stalls(), ...faults(INIT_SECONDS)],
+        faults: [...faults(), freeze()],
         promises: { ...ALWAYS, lost: { atMost: 0 } },
       });
       expect(broken(outcome)).toEqual([]);
       expect(outcome.findings.confirmed).toBeGreaterThan(500);
     },
-    CHECK_TIMEOUT_MILLISECONDS + 300_000,
-  );
-
-  it(
-    'fails over in time, and keeps what WAIT 1 has confirmed in the other faults',
-    async () => {
-      const outcome = await check({
-        ...valkey.workload('replica'),
-        architecture: 'valkey-wait-5s',
-        faults: faults(INIT_SECONDS),
-        promises: { ...promiseFailover(INIT_SECONDS), lost: { atMost: 0 } },
-      });
-      expect(broken(outcome)).toEqual([]);
-      expect(outcome.findings.confirmed).toBeGreaterThan(1000);
-    },
-    CHECK_TIMEOUT_MILLISECONDS + 300_000,
+    TIMEOUT_MILLISECONDS,
   );
 });

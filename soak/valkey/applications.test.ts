@@ -89,16 +89,16 @@ describe('with the user of init and a published port', () => {
   });
 });
 
-describe('with a user without options', () => {
+describe('with a user that has limited keys', () => {
   it('status stays healthy, and shows what Spring and Redisson were denied', async () => {
-    expect(await frameworks.runSpring(`spring.data.redis.url=${await connect('plain')}`)).toContain(
+    expect(await frameworks.runSpring(`spring.data.redis.url=${await connect('limited')}`)).toContain(
       'cached: true, evicted: false',
     );
-    await expect(frameworks.runRedisson(await connect('plain', '--as=env'), 'pair')).rejects.toThrow(
+    await expect(frameworks.runRedisson(await connect('limited', '--as=env'), 'pair')).rejects.toThrow(
       'No permissions',
     );
     const status = (await stack.succeeds('status')).replace(/\s+/g, ' ');
-    expect(status).toContain('user plain was denied KEYS (once');
+    expect(status).toContain('user limited was denied KEYS (once');
     expect(status).toContain("add 'redisson_lock__channel:*' to the user's channels");
   });
 });

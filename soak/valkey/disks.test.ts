@@ -11,7 +11,6 @@ const PREFIX = 'e2e-vk-disks';
 const valkey = new Replication({
   prefix: PREFIX,
   subnet: '172.31.31.0/24',
-  downAfterMilliseconds: 5000,
   diskMiB: 32,
 });
 const HOSTS = [1, 2, 3];

@@ -9,7 +9,6 @@ import { Traffic } from '../../test/e2e/traffic/traffic';
 const valkey = new Replication({
   prefix: 'e2e-vk-restarts',
   subnet: '172.26.45.0/24',
-  downAfterMilliseconds: 5000,
 });
 const docker = (action: string, ...hosts: number[]) => must('docker', action, ...valkey.containers(hosts));
 let primary = 0;

@@ -9,7 +9,6 @@ import { ask, imagesWith, Replication } from '../../test/e2e/valkey/replication'
 const valkey = new Replication({
   prefix: 'e2e-vk-series',
   subnet: '172.30.75.0/24',
-  downAfterMilliseconds: 5000,
 });
 const HOSTS = [1, 2, 3];
 let older: string;

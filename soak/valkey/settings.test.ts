@@ -8,7 +8,6 @@ import { ask, imagesWith, Replication } from '../../test/e2e/valkey/replication'
 const valkey = new Replication({
   prefix: 'e2e-vk-settings',
   subnet: '172.31.32.0/24',
-  downAfterMilliseconds: 5000,
   settings: { databases: 32 },
 });
 const HOSTS = [1, 2, 3];

@@ -33,6 +33,7 @@ function decide(...listings: readonly string[]): { change: string; isWider: bool
   const input = [
     ...Object.entries(CATEGORIES).flatMap(([name, commands]) => [`category ${name}`, ...commands]),
     `declared fingerprint old user app on >password ${DECLARED}`,
+    'earlier narrower',
     ...listings,
   ].join('\n');
   const script = `${nodeScript('valkey-access').text}\ndecide_access record`;
@@ -121,6 +122,8 @@ describe('a declared Valkey user', () => {
   it.each([
     ['has applied it', ['listing other', 'user record off #fingerprint'], 'deleted'],
     ['has not', ['listing other', 'user record off #other'], 'none'],
+    ['has locked it out in an earlier release', ['listing other', 'user record off ~narrower'], 'deleted'],
+    ['has only applied that release', ['listing other', 'user record off #narrower'], 'none'],
     ['has saved that', ['listing saved', 'user record off #fingerprint'], 'deleted'],
     [
       'has it again since',

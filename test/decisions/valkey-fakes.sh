@@ -11,6 +11,7 @@ valkey-hand-over() { record "hand over $*"; }
 valkey-users() { [[ -z ${has_locked_users:-} ]] || record "users $*"; }
 valkey-members() { [[ $1 != misdirected ]] || echo "${misdirected:-}"; }
 valkey-aof() { :; }
+valkey-watchdog() { :; }
 run-server() { "${@:2}"; }
 chown() { :; }
 valkey-trial() { TRIAL=/trial "${@:2}"; }

@@ -9,6 +9,7 @@ const ALONE = 'role=slave link=down priority=0 loading=0 seconds=60';
 const LIMIT = 'name=maxmemory deployed=100 declared=100';
 const POLICY = 'name=maxmemory-policy deployed=allkeys-lru declared=allkeys-lru';
 const opinions = (...lines: string[]) => `sentinels=3 opinions='${lines.join('\n')}'`;
+const views = (...lines: string[]) => `address=a majority=2 timeout=5000 views='${lines.join('\n')}'`;
 
 const CASES: Readonly<Record<string, readonly Case[]>> = {
   primary_by_sentinels: [
@@ -61,6 +62,24 @@ const CASES: Readonly<Record<string, readonly Case[]>> = {
     ['an empty disk never overwrites data', `has_data=1 theirs=0 seconds=999 ${REPLICA}`, 'has-data'],
     ["the primary's dump beats another dump", `brought=1 has_data=1 theirs=0 ${REPLICA}`, 'none'],
     ['a dump never overwrites writes', `brought=1 has_data=1 theirs=7 ${REPLICA}`, 'has-data'],
+  ],
+  fate_of_primary: [
+    ['a stall that no sentinel minds', views('3 a none', '3 a none', '3 a none'), 'stays'],
+    [
+      'a majority waits for it',
+      views('3 a none 2000 5000', '3 a none 1500 5000', '3 a none 0 5000'),
+      'awaited',
+    ],
+    ['only one does', views('3 a none 2000 5000', '3 a none 0 5000'), 'stays'],
+    ['they wait longer in a hand-over', views('3 a none 2000 45000', '3 a none 2000 45000'), 'stays'],
+    ['a minority cannot replace it', views('3 a s_down,disconnected'), 'stays'],
+    ['a majority is about to', views('3 a s_down', '3 a s_down', '3 a none'), 'replaced'],
+    ['one sentinel knows of that majority', views('3 a s_down,o_down'), 'replaced'],
+    ['a failover goes on after the stall', views('3 a failover_in_progress', '3 a none'), 'replaced'],
+    ['a failover has ended', views('4 b none', '3 a none'), 'replaced'],
+    ['an outdated sentinel does not count', views('3 a none', '2 b s_down,o_down'), 'stays'],
+    ['nor one that guesses', views('0 b none'), 'stays'],
+    ['nobody answers', views(), 'stays'],
   ],
   start_of_primary: [
     ['an empty disk would bootstrap', '', 'bootstrap'],
@@ -132,7 +151,7 @@ const CASES: Readonly<Record<string, readonly Case[]>> = {
   ],
 };
 
-const RULES = nodeScript('valkey-rules').text;
+const RULES = nodeScript('valkey-rules').text + nodeScript('valkey-fate').text;
 const ROWS = Object.entries(CASES).flatMap(([name, cases]) =>
   cases.map(([title, facts, decision]) => ({ name, title, call: `${name} ${facts}`, decision })),
 );

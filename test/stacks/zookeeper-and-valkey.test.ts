@@ -137,7 +137,7 @@ describe('settings', () => {
     [
       'valkey',
       { users: { app: { channels: ['app:*'] } } },
-      /~\* &app:\* \+@connection -@dangerous \+info \+role \+@all -@dangerous \+info \+role\\/,
+      /~\* &app:\* \+@connection -@dangerous \+info \+role \+@all -@dangerous \+info \+role \+keys /,
     ],
     [
       'valkey',

@@ -13,7 +13,7 @@ const WEAKENING_DIRECTIVES: readonly (readonly [string, RegExp, string])[] = [
   ['aof-timestamp-enabled', /^no$/, 'a copied or repaired file can pass for the newest after a restart'],
   ['auto-aof-rewrite-percentage', /^0$/, 'the append-only file grows until the disk is full'],
   ['min-replicas-to-write', /^0$/, 'a primary that is cut off takes writes, which are all lost'],
-  ['min-replicas-max-lag', /^(?![12]$)/, 'a primary that is cut off can lose more than 4 s of writes'],
+  ['min-replicas-max-lag', /^(?![12]$)/, 'a primary whose replicas hang can lose more than 4 s of writes'],
   ['repl-diskless-sync-delay', /^(?!0$)/, 'a restarted primary rejects writes for that many more seconds'],
   ['replica-ignore-maxmemory', /^no$/, 'replicas can evict keys that the primary has'],
   ['replica-ignore-disk-write-errors', /^yes$/, 'a replica counts for WAIT although its disk fails'],

@@ -10,8 +10,8 @@ import { dataMiBOf, renderClientLimits, renderReplicaLimit } from './limits';
  *
  * No setting keeps a primary that wakes up during its failover from satisfying `WAIT 1`. A sentinel promotes
  * one replica, and moves the others only once its next `INFO`, up to a second later, shows the promotion.
- * Until then they acknowledge the previous primary's writes, since replication has no epoch. These do not
- * help:
+ * Until then they acknowledge the previous primary's writes, since replication has no epoch. So
+ * `valkey-watchdog.sh` kills that primary. These do not help:
  * - `parallel-syncs` applies only after that second.
  * - `min-replicas-to-write 2` stops all writes while one of three hosts is down.
  * - With a short `repl-timeout`, a replica reconnects to the same primary.

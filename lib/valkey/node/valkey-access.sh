@@ -7,6 +7,7 @@
 # Standard input has these lines:
 #   category NAME, followed by its commands, one a line. The category `all` comes first
 #   declared FINGERPRINT HASH user NAME RULE...   HASH is that of its password
+#   earlier FINGERPRINT   of the same declaration in an earlier release. Only a lock-out under it counts
 #   listing own|other|saved, followed by an ACL LIST. `saved` counts only where `own` does not
 # Where several have another password, the last one counts.
 #
@@ -173,8 +174,11 @@ decide_access() {
       return text
     }
 
-    function has_applied(listing, fingerprint) {
-      return (listing, record) in listed && has_word(listed[listing, record], "#" fingerprint)
+    function has_applied(listing, fingerprint,   count, each, i) {
+      if (!((listing, record) in listed)) return 0
+      count = split("#" fingerprint earlier[fingerprint], each, " ")
+      for (i = 1; i <= count; i++) if (has_word(listed[listing, record], each[i])) return 1
+      return 0
     }
     function decide(name, fingerprint, rules,   i, is_deleted, wider, change) {
       parse("declared", rules)
@@ -206,6 +210,7 @@ decide_access() {
       declarations[users] = ($3 == "-" ? "" : "#" $3) from_field(6)
       next
     }
+    $1 == "earlier" && NF == 2 { earlier[fingerprints[users]] = earlier[fingerprints[users]] " ~" $2; next }
     $1 == "listing" && NF == 2 { origin[++listings] = $2; if ($2 == "own") own_listing = listings; next }
     $1 == "user" && NF > 1 { listed[listings, $2] = from_field(3); next }
     NF == 1 {

@@ -21,6 +21,16 @@ hash_text() {
   printf %s "$1" | sha256sum | cut -c 1-64
 }
 
+# Prints the fingerprints that the line $1 may have had up to release 0.7.0, whose defaults were narrower.
+# A lock-out under one of them still applies.
+list_earlier_fingerprints() {
+  local line fewer_commands=${1/' +keys +client|list'/}
+  local channels=' &[^_]* &_[^_]* &__[^s]* (&* +subscribe +psubscribe +ssubscribe)'
+  for line in "$fewer_commands" "${1/"$channels"/}" "${fewer_commands/"$channels"/}" "${1/' +client|list'/}"; do
+    [[ $line == "$1" ]] || hash_text "$line"
+  done
+}
+
 # ask_host ADDRESS PORT COMMAND...: like `ask`, but reaches this host even if its certificate has expired.
 ask_host() {
   if [[ $1 == "$ADDRESS" ]]; then ask 127.0.0.1 "${@:2}"; else ask "$@"; fi
@@ -44,13 +54,14 @@ list_saved_users() {
 
 # Prints the declared users. One that another host or the disk has as locked out is printed as it is there.
 list_start_users() {
-  local folder line name fingerprint source record=''
+  local folder line name fingerprint locks source record=''
   folder=$(mktemp -d)
   list_acls "$folder" "${!1}"
   while read -r line; do
     read -r _ name _ <<<"$line"
     fingerprint=$(hash_text "$line")
-    source=$(grep -ls "^user $ACL_RECORD .*~$fingerprint" "$folder"/* "$LOCKED") || true
+    locks=$({ echo "$fingerprint" && list_earlier_fingerprints "$line"; } | paste -sd '|')
+    source=$(grep -Els "^user $ACL_RECORD .*~($locks)" "$folder"/* "$LOCKED") || true
     if [[ -z $source ]]; then
       echo "$line"
       record+=" #$fingerprint"

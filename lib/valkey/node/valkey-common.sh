@@ -15,6 +15,8 @@ fi
 readonly IN_SYNC=100
 # Holds files that were found at startup but not loaded, until somebody deletes them.
 readonly ASIDE=$HOME_FOLDER/set-aside
+# Holds what a primary needs to count the writes that a failover discards; see valkey-offsets.sh.
+readonly OFFSETS=$HOME_FOLDER/offsets
 # A disk with less room counts as full.
 readonly LEAST_FREE_MIB=4
 # Holds the users that were created by hand.

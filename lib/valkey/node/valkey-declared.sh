@@ -257,11 +257,13 @@ repair_with() {
   /opt/brokers/bin/valkey-members repair
 }
 
-# Containers that an earlier release or a machine's first boot has started have no watcher yet.
+# Containers that an earlier release or a machine's first boot has started have no watchers yet.
 prepare_change() {
   remember
   [[ -e $COPIES/waiting ]] || /opt/brokers/bin/valkey-users share
-  [[ $ROLE != server ]] || setsid -f /opt/brokers/bin/valkey-aof watch </dev/null &>/dev/null
+  [[ $ROLE == server ]] || return 0
+  setsid -f /opt/brokers/bin/valkey-aof watch </dev/null &>/dev/null
+  setsid -f /opt/brokers/bin/valkey-watchdog </dev/null &>/dev/null
 }
 
 case ${1:-} in

@@ -119,6 +119,8 @@ offset=$(field master_repl_offset "$info")
 await 'its replicas have not caught up' "$STEP_SECONDS" caught_up
 fail_over
 await 'the sentinel has promoted no replica' "$STEP_SECONDS" promoted
+# Nothing is discarded, and this server may be stopped before its watchdog has seen that.
+[[ $previous != "$ADDRESS" ]] || rm -rf "$OFFSETS" || true
 ask "$previous" "$SERVER" replicaof "$successor" "$SERVER" >/dev/null || fail "$(name_of "$previous") does not become a replica"
 for type in normal pubsub; do ask "$previous" "$SERVER" client kill type "$type" >/dev/null || true; done
 trap - EXIT

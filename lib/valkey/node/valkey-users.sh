@@ -101,6 +101,7 @@ list_declarations() {
     hash=-
     [[ $password != '>'* ]] || hash=$(hash_text "${password#>}")
     echo "declared $(hash_text "$line") $hash $line"
+    list_earlier_fingerprints "$line" | sed 's/^/earlier /'
   done < <(read_acl "$acl")
 }
 

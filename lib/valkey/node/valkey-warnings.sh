@@ -1,5 +1,5 @@
 #!/bin/bash
-# Prints the warnings of this server for `status`: large client buffers, and what its ACLs have recently denied.
+# Prints the warnings of this server for `status`: discarded writes, large client buffers, and ACL denials.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
@@ -8,7 +8,7 @@ export LC_ALL=C
 readonly RECENT_SECONDS=900 MAX_LINES=5 MAX_ENTRIES=1024
 # The exporter tries commands that it is not meant to have.
 readonly METRICS_USER=cdktf-brokers-metrics
-readonly DEFAULT_COMMANDS="['+@all', '-@dangerous', '+info', '+role']"
+readonly DEFAULT_COMMANDS="'+@all', '-@dangerous', '+info', '+role'"
 # Commands that give control of a server. CONFIG GET reveals the inter-node password.
 readonly CONTROLLING='acl|config|debug|failover|module|p?sync|replicaof|shutdown|slaveof'
 readonly WORD='[A-Z]?[a-z]{0,15}([A-Z][a-z]{2,15}){0,3}[0-9]{0,2}|[A-Z]{1,15}'
@@ -49,11 +49,12 @@ generalize() {
   fi
 }
 
-# explain REASON COMMAND OBJECT: prints what was denied, a tab, and the fix.
+# explain REASON COMMAND OBJECT USER: prints what was denied, a tab, and the fix.
 explain() {
-  local pattern name=${2^^} fix
+  local pattern name=${2^^} fix defaults=$DEFAULT_COMMANDS
   if [[ $1 == command ]]; then
-    name=${3^^} fix="To allow it, append '+$3' to the user's commands, by default $DEFAULT_COMMANDS."
+    ! grep -qs "^user $4 on [^ ]* ~\* " /etc/valkey/users.acl || defaults+=", '+keys', '+client|list'"
+    name=${3^^} fix="To allow it, append '+$3' to the user's commands, by default [$defaults]."
     [[ ! ${3%|*} =~ ^($CONTROLLING)$ ]] ||
       fix="Turn that call off in the client: '+$3' in the user's commands can give it control of the server."
     printf '%s\t%s' "${name/|/ }" "$fix"
@@ -80,7 +81,7 @@ warn_of_denials() {
   locked=$(/opt/brokers/bin/valkey-users drift | awk -F '\t' '$1 == "locked" { print $2 }') || true
   while read -r count age reason name command object; do
     printf '%s\t' "$count" "$age" "$name"
-    explain "$reason" "$command" "$object"
+    explain "$reason" "$command" "$object" "$name"
     ! grep -qxF -- "$name" <<<"$locked" || printf '\t%s' 'The user was locked out by hand.'
     echo
   done <<<"$denials" | awk -F '\t' -v max="$MAX_LINES" '
@@ -96,5 +97,6 @@ warn_of_denials() {
     }'
 }
 
+run_optional valkey-discarded warn
 warn_of_buffers
 warn_of_denials

@@ -13,7 +13,7 @@ export interface ValkeyApplicationsSettings extends Place {
   readonly tls?: { readonly certificate: string; readonly key: string; readonly authority: string };
 }
 
-/** Declares the user of `init` with the password in the file `password`, and the user `plain`. */
+/** Declares the user of `init` with the password in the file `password`, and the user `limited`. */
 export function declare(app: App, settings: ValkeyApplicationsSettings): void {
   const { prefix, images, publishedAt, tls } = settings;
   const { stack, platform } = dockerStack(app, settings, Images.onEngine(images));
@@ -28,7 +28,7 @@ export function declare(app: App, settings: ValkeyApplicationsSettings): void {
   const addUser = (name: string, options?: ValkeyUserOptions): unknown =>
     valkey.addUser(name, { ...options, password: Secret.fromFile('password') });
   compileFunction(VALKEY_STARTER.lines.slice(1).join('\n'), ['cluster']).call(undefined, { addUser });
-  valkey.addUser('plain');
+  valkey.addUser('limited', { keys: ['[a-zA-Z]*'] });
   const pair = new HaproxyPair(stack, 'proxy', {
     platform,
     name: `${prefix}-proxy`,

@@ -14,18 +14,8 @@ export interface WaitBounds {
 }
 
 const VALKEY: WaitBounds = {
-  any: 10,
-  faults: {
-    'kill primary': 8,
-    'crash primary': 8,
-    'stop primary': 6,
-    'stop host of the primary': 8,
-    'restart all': 8,
-    'kill all': 8,
-    'pause primary': 8,
-    'cut primary off': 8,
-    'kill replica': 6,
-  },
+  any: 16,
+  faults: { 'stop primary': 6, 'stop host of the primary': 8, 'stall primary briefly': 8, 'kill replica': 6 },
 };
 
 /**
@@ -76,15 +66,12 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   },
   valkey: VALKEY,
   'valkey-wait': VALKEY,
-  // These three runs have a timeout that is 3.5 s longer.
-  'valkey-stall': { any: 13.5 },
   // No write is confirmed until the failed host is a replica again.
   'valkey-wait-all': {
     any: 46,
     faults: { 'kill primary': 30, 'stop primary': 30 },
     stoppedBy: 'cut primary off',
   },
-  'valkey-wait-5s': { any: 13.5, faults: { 'stop primary': 6 } },
 };
 
 /**

@@ -17,7 +17,6 @@ export const ROW: Row = {
       ...(series !== undefined && { version: ValkeyVersion.of(series) }),
       memoryMiB: 128,
       // A busy machine must not cause a fail-over.
-      downAfterMilliseconds: 5000,
       settings: { 'tcp-backlog': value },
       ...props,
     });

@@ -12,6 +12,7 @@ const clients = (kind: string): string => on(1, `${kind}_clients`);
 const LIMIT = { [clients('max')]: 100 };
 const lag = (primary: number, replica: number): string =>
   on(primary, 'connected_slave_lag_seconds', `,slave_ip="172.30.0.${replica}"`);
+const DISCARDED = 'brokers_discarded_writes{host="kv-1",service="server"}';
 const written = (host: number): string => on(host, 'aof_last_write_status');
 const ROLES = {
   [HOST]: 1,
@@ -86,6 +87,7 @@ export const CASES: RuleCases = {
       { healthy: { [LINK]: 0 }, faulty: ROLES },
       { healthy: { ...SCRAPED, [LINK]: '0x100' }, faulty: { [LINK]: 0 } },
     ],
+    WritesDiscarded: { healthy: { [DISCARDED]: 0 }, faulty: { [DISCARDED]: 40 } },
     MaxmemoryNear: [
       VOLATILE,
       { healthy: { ...ROLES, [USED]: 90, [MOST]: 100 }, faulty: { [USED]: 91 } },

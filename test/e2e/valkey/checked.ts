@@ -1,10 +1,10 @@
-import { eventually } from '../../scripts/command';
-import { CheckProps } from '../../test/e2e/checker/check';
-import { Site } from '../../test/e2e/checker/clients';
-import { Step } from '../../test/e2e/checker/fault';
-import { Target } from '../../test/e2e/checker/host-faults';
-import { pick } from '../../test/e2e/checker/schedule';
-import { ask, Confirmation, SENTINEL_CLIENTS, ValkeyClients } from '../../test/e2e/valkey/checked-clients';
+import { eventually, must } from '../../../scripts/command';
+import { CheckProps } from '../checker/check';
+import { Site } from '../checker/clients';
+import { Fault, Step } from '../checker/fault';
+import { Target } from '../checker/host-faults';
+import { pick } from '../checker/schedule';
+import { ask, Confirmation, SENTINEL_CLIENTS, ValkeyClients } from './checked-clients';
 
 const KEYS = 'orders';
 const PORT = 6379;
@@ -17,7 +17,7 @@ export const PAIR_CLIENTS = 'pair clients';
 /** Only one of them uses the sentinels, because its search for a primary takes CPU time from the others. */
 export const PUBLISHERS = 4;
 
-/** Outputs of the stack `valkey`. */
+/** What `connect` prints, and the administrator's credentials. */
 export interface ValkeyAccess {
   readonly primary_address: string;
   readonly sentinels: string;
@@ -28,7 +28,7 @@ export interface ValkeyAccess {
   readonly administrator_password: string;
 }
 
-/** Adapts the stack `valkey` to the checker. */
+/** Adapts a replication behind a HAProxy pair to the checker. */
 export class CheckedValkey {
   /** The containers that hold the hosts' IP addresses. */
   public readonly hosts: readonly string[];
@@ -83,6 +83,16 @@ export class CheckedValkey {
     return { command: ['docker', 'exec', `${this.hosts[0]}-sentinel`, 'bash', '-c', AWAIT_VOTE] };
   }
 
+  /** Stops the server's process in `container`, and times that there. */
+  public stallFor(container: string, seconds: number): Promise<string> {
+    const script = `${signalServer('STOP')}; sleep ${seconds}; ${signalServer('CONT')}`;
+    return must('docker', 'exec', container, 'sh', '-c', script);
+  }
+
+  public signalWatchdog(container: string, signal: string): Promise<string> {
+    return must('docker', 'exec', container, 'sh', '-c', signalProcesses('valkey-watchdog', signal));
+  }
+
   private settledPrimary(): Promise<number> {
     return eventually('a primary', 60, () => this.primaryIndex());
   }
@@ -128,4 +138,33 @@ export function servicesOf(host: string): readonly string[] {
 /** The server on the host that `target` chooses. */
 export function serverOn(target: Target): Target {
   return async (draw) => `${await target(draw)}-server`;
+}
+
+/** Stops only the server's process in a container, as a slow command or disk does. */
+export function stallProcess(
+  name: string,
+  target: Target,
+  holdSeconds: Fault['holdSeconds'] = [0, 0],
+): Fault {
+  return {
+    name,
+    holdSeconds,
+    aim: async (draw) => {
+      const container = await target(draw);
+      const step = (signal: string): Step => ({
+        command: ['docker', 'exec', container, 'sh', '-c', signalServer(signal)],
+      });
+      // The watchdog may have killed the process, and its container with it.
+      return { target: container, inject: [step('STOP')], heal: [{ ...step('CONT'), doneAlready: /^/ }] };
+    },
+  };
+}
+
+function signalServer(signal: string): string {
+  return signalProcesses('valkey-server', signal);
+}
+
+/** Returns a script that signals the processes of a container that have this name. */
+function signalProcesses(name: string, signal: string): string {
+  return `kill -${signal} $(grep -lsx ${name} /proc/[0-9]*/comm | cut -d / -f 3)`;
 }
