@@ -1,4 +1,4 @@
-/** Upgrades three hosts of release 0.7.0 that have backlogs, retries and a FIFO topic of an older release. */
+/** Upgrades two hosts of release 0.7.0 that have backlogs, retries and a FIFO topic of an older release. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { must, run } from '../../../scripts/command';
 import { DeliveryCluster, numbered, PROGRAM } from '../rocketmq/delivery-cluster';
@@ -25,12 +25,11 @@ os.kill(int(remoting.text_of('/run/rocketmq/change.lock')), 9)
 const cluster = new DeliveryCluster({
   prefix: 'e2e-rocket-upgrade',
   subnet: '172.31.172.0/24',
-  layout: { copies: 2 },
+  layout: { hosts: 2, replication: 'async' },
   topics: { steps: { type: 'FIFO' }, labels: { type: 'FIFO' }, orders: {}, filler: {} },
   readers: { shipping: ['steps'], printing: ['labels'], billing: ['orders'], late: ['orders'] },
 });
 let earlier: EarlierVersion;
-let upgrade: string;
 let sentSteps = 0;
 
 /** Yields the next step of each parcel in turn. */
@@ -78,7 +77,6 @@ beforeAll(async () => {
   await cluster.leaveUnacknowledged('labels', 'printing');
   expect(await countOffsetHolders('orders@first')).toBe(1);
   cluster.useCurrentRelease();
-  upgrade = await cluster.outputOf({});
 });
 
 afterAll(async () => {
@@ -87,7 +85,7 @@ afterAll(async () => {
 });
 
 it('leaves a FIFO topic with a backlog as it is, and says which group it waits for', async () => {
-  expect(upgrade).toMatch(new RegExp(`${SPREAD}.* It waits for shipping`));
+  expect(await cluster.outputOf({})).toMatch(new RegExp(`${SPREAD}.* It waits for shipping`));
   expect(await listPermissions('b')).toEqual([READ_WRITE, READ_WRITE]);
   expect((await cluster.brokers('status')).output.replace(/\s+/g, ' ')).toContain(SPREAD);
 });
@@ -138,14 +136,9 @@ it('drops the offsets of a deleted group on the slaves, also those that 0.7.0 ha
     await expect.poll(() => countOffsetHolders(`orders@${group}`), SOON).toBe(0);
 });
 
-it('delivers everything to a late group, and nothing twice to another, after growth and a failover', async () => {
-  await cluster.outputOf({ layout: { ...cluster.settings.layout, groups: 3 } });
-  const later = numbered('later', 120);
-  await cluster.send('orders', later);
-  await must('docker', 'kill', await findMaster());
-  await findMaster();
+it('delivers everything to a late group from a slave that stands in for its master', async () => {
   await cluster.ageMessages();
-  expect(await cluster.findMissing('orders', 'late', [...ORDERS, ...later])).toEqual([]);
-  const received = await cluster.receive('orders', 'billing', (bodies) => new Set(bodies).size >= 120);
-  expect([...new Set(received)].sort()).toEqual(later.toSorted());
+  await must('docker', 'kill', await findMaster());
+  expect(await cluster.findMissing('orders', 'late', ORDERS, 150)).toEqual([]);
+  expect(await cluster.receive('orders', 'billing', () => false, { seconds: 10 })).toEqual([]);
 });

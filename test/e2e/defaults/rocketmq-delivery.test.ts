@@ -1,8 +1,8 @@
-/** Transactions, ordered groups and the start of a consumer group, on one host without options. */
+/** Transactions, ordered groups and the start of a consumer group, without options. */
 import { must, run } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { CLIENT_4, DeliveryCluster, numbered, SPRING_STARTER } from '../rocketmq/delivery-cluster';
-import { request } from '../rocketmq/servers';
+import { request, storedIn } from '../rocketmq/servers';
 import { anotherBuild } from '../support/another-build';
 
 const QUERY_OFFSET = 14;
@@ -10,7 +10,7 @@ const QUERY_OFFSET = 14;
 const cluster = new DeliveryCluster({
   prefix: 'e2e-rocket-delivery',
   subnet: '172.31.171.0/24',
-  layout: { hosts: 1, replication: 'async' },
+  layout: { hosts: 1, copies: 1, replication: 'async' },
   topics: { payments: { type: 'TRANSACTION' }, steps: { type: 'FIFO' }, orders: {}, filler: {} },
   readers: {
     ledger: ['payments'],
@@ -91,6 +91,21 @@ it('delivers the backlog of queues that an interrupted deploy has added, and rep
   expect((await request(broker, QUERY_OFFSET, queue))[0].extFields).toMatchObject({ offset: '0' });
   const received = await cluster.receive('orders', 'billing', ({ length }) => length >= 120);
   expect(received.sort()).toEqual(later.toSorted());
+});
+
+it('delivers the backlog of an added broker group to a stopped group and to a late one', async () => {
+  const { layout, readers } = cluster.settings;
+  await cluster.outputOf({
+    layout: { ...layout, hosts: 2, groups: 2 },
+    readers: { ...readers, late: ['orders'] },
+  });
+  const grown = numbered('grown', 120);
+  await cluster.send('orders', grown);
+  const [added = ''] = await cluster.listBrokers('b');
+  expect(await storedIn(added, 'orders', 8)).toBeGreaterThan(0);
+  await cluster.ageMessages();
+  for (const group of ['late', 'billing'])
+    expect(await cluster.findMissing('orders', group, grown), group).toEqual([]);
 });
 
 it('skips the backlog for a new group whose offsets were reset, as the manual says', async () => {

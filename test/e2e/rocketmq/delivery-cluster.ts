@@ -129,10 +129,17 @@ export class DeliveryCluster extends Deployment<DeliverySettings> {
   }
 
   /** Resolves to those of `bodies` that a gRPC consumer does not receive. */
-  public async findMissing(topic: string, group: string, bodies: readonly string[]): Promise<string[]> {
+  public async findMissing(
+    topic: string,
+    group: string,
+    bodies: readonly string[],
+    seconds = 45,
+  ): Promise<string[]> {
     const listMissing = (received: readonly string[]): string[] =>
       bodies.filter((body) => !received.includes(body));
-    return listMissing(await this.receive(topic, group, (received) => listMissing(received).length === 0));
+    return listMissing(
+      await this.receive(topic, group, (received) => listMissing(received).length === 0, { seconds }),
+    );
   }
 
   /** Runs a class of `applications` with artifacts of RocketMQ, through the proxies. Needs a JDK and Maven. */
