@@ -115,7 +115,8 @@ query() {
   send "$@" 'info server persistence replication' || return
   for (( ; ; )); do
     if IFS= read -r -t 0.05 -u "$answers" part; then
-      line+=${part%$'\r'}
+      line+=$part
+      line=${line%$'\r'}
       case $line in
         "$LAST_FIELD":*) return 0 ;;
         [A-Z]*) return 1 ;;
@@ -126,6 +127,7 @@ query() {
       line=''
     else
       (($? > 128 && SECONDS < deadline)) || return 1
+      # The timeout may fall within a line.
       line+=$part
       ! has_passed "$OVERDUE_PERCENT" "$answered_at" || ((is_paused++)) || pause_for_sentinels
       check_stall
