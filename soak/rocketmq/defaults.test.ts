@@ -65,13 +65,24 @@ it('names a group whose unread messages or dead letters are near their expiry', 
   expect(output).toMatch(/warning: consumer group audit has unread dead letters in .*: 1 will be/);
 });
 
-it('loses no acknowledged message in a power cut of all hosts', async () => {
+it('loses no acknowledged message in a power cut of all hosts, even if the masters start last', async () => {
   const { promise: isRecovered, resolve } = Promise.withResolvers<void>();
   const traffic = await Traffic.start(rocketMqClient(login, 'payments', isRecovered));
+  const masters = [await masterOf(/broker-a/), await masterOf(/broker-b/)];
+  const others = (await cluster.containers(/./)).filter((each) => !masters.includes(each));
   await traffic.goesOn(200);
   const cut = await disks.powerCut().aim(0);
   await begin(cut);
-  await cut.work?.().finally(() => end(cut));
+  try {
+    await cut.work?.();
+    await must('docker', 'start', ...others);
+    for (const group of ['broker-a', 'broker-b']) {
+      const slaves = others.filter((each) => each.endsWith(group));
+      await eventually('a slave is elected', RECOVERY_SECONDS, () => whichever(slaves, 'master of')(0));
+    }
+  } finally {
+    await end(cut);
+  }
   await recover();
   resolve();
   const { acknowledged, lost } = await traffic.stop();

@@ -135,7 +135,6 @@ export function renderBrokerConf(within: ErrorSubject | Problems, config: Broker
     deleteWhen: valueOf(given, 'deleteWhen') ?? DELETE_WHEN,
     fileReservedTime: retentionHours,
     ...unlessSet(given, {
-      // A slave acknowledges before it flushes, and flushes within 10 ms.
       ...(config.flushes && { flushDiskType: 'SYNC_FLUSH' }),
       // Rewrites a message that is due after half the retention time, before its first copy is deleted.
       // RocketMQ's own window is two days, whatever the retention.
