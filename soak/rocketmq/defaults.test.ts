@@ -66,7 +66,7 @@ it('names a group whose unread messages or dead letters are near their expiry', 
 });
 
 it('loses no acknowledged message in a power cut of all hosts, even if the masters start last', async () => {
-  const { promise: isRecovered, resolve } = Promise.withResolvers<void>();
+  const { promise: isRecovered, resolve } = Promise.withResolvers<true>();
   const traffic = await Traffic.start(rocketMqClient(login, 'payments', isRecovered));
   const masters = [await masterOf(/broker-a/), await masterOf(/broker-b/)];
   const others = (await cluster.containers(/./)).filter((each) => !masters.includes(each));
@@ -84,7 +84,7 @@ it('loses no acknowledged message in a power cut of all hosts, even if the maste
     await end(cut);
   }
   await recover();
-  resolve();
+  resolve(true);
   const { acknowledged, lost } = await traffic.stop();
   console.log(`power cut: ${acknowledged} acknowledged, ${lost.length} lost`);
   expect(lost).toEqual([]);

@@ -29,9 +29,15 @@ class Aging(FakeRocketMq):
             case "topics":
                 return {"topicConfigTable": dict.fromkeys(self.topics, 0)}
             case "groups":
-                return {"subscriptionGroupTable": dict.fromkeys(["billing", "CID_RMQ_SYS_TRANS", *"abcdef"], 0)}
+                return {
+                    "subscriptionGroupTable": dict.fromkeys(["billing", "CID_RMQ_SYS_TRANS", *"abcdef"], 0)
+                }
             case "offsets":
-                return {"offsetTable": {"orders@billing": {"0": 23}} if address.endswith(":10921") else self.offsets}
+                return {
+                    "offsetTable": {"orders@billing": {"0": 23}}
+                    if address.endswith(":10921")
+                    else self.offsets
+                }
             case "bounds":
                 return b'{"queueId":0}:{"minOffset":%d,"maxOffset":%d}' % (FIRST, END)
             case "offset at time":
@@ -50,7 +56,9 @@ def report(**state: Any) -> Callable[[], str]:
 
 
 def unread(losses: str, hours: int = 100) -> list[str]:
-    return [f"consumer group billing has not read messages of topic orders, which keeps {hours} hours: {losses}"]
+    return [
+        f"consumer group billing has not read messages of topic orders, which keeps {hours} hours: {losses}"
+    ]
 
 
 SOON, DEAD = "will be deleted soon, the first", "%DLQ%billing"
@@ -65,9 +73,21 @@ CASES: list[Case] = [
     ("a group that has read everything is not named", warn(END, hours=0), []),
     ("deleted messages are counted", warn(4), unread(f"6 were deleted, and 15 {SOON} in 10 hours")),
     ("also where no others expire", warn(4, hours=1000), unread("6 were deleted", 1000)),
-    ("a queue without an offset counts whole", warn(offsets={"orders@billing": {}}), unread(f"15 {SOON} in 10 hours")),
-    ("so does the topic of a group that has never connected", warn(offsets={}, files=GRANTED), unread(f"15 {SOON} in 10 hours")),
-    ("but no grant that a connected group leaves unused", warn(offsets={"other@billing": {}}, files=GRANTED), []),
+    (
+        "a queue without an offset counts whole",
+        warn(offsets={"orders@billing": {}}),
+        unread(f"15 {SOON} in 10 hours"),
+    ),
+    (
+        "so does the topic of a group that has never connected",
+        warn(offsets={}, files=GRANTED),
+        unread(f"15 {SOON} in 10 hours"),
+    ),
+    (
+        "but no grant that a connected group leaves unused",
+        warn(offsets={"other@billing": {}}, files=GRANTED),
+        [],
+    ),
     ("broker groups add up", warn(groups="ab"), unread(f"7 {SOON} in 20 hours")),
     (
         "deleted topics and groups, and the servers' own groups are not named",
@@ -77,11 +97,22 @@ CASES: list[Case] = [
     (
         "dead letters that nobody reads count for their group",
         warn(offsets={}, topics=("orders", "billing", DEAD, "%DLQ%gone")),
-        [f"consumer group billing has unread dead letters in topic {DEAD}, which keeps 100 hours: 15 {SOON} in 10 hours"],
+        [
+            f"consumer group billing has unread dead letters in topic {DEAD}, which keeps 100 hours: "
+            f"15 {SOON} in 10 hours"
+        ],
     ),
     ("but not once they are read", warn(offsets={f"{DEAD}@a": {"0": END}}, topics=(DEAD,)), []),
-    ("the group that can save the most comes first", lambda: warn(offsets=MANY)()[0][:16], "consumer group f"),
-    ("five are named", lambda: warn(offsets=MANY)()[5:], ["1 more consumer groups or topics have such messages."]),
+    (
+        "the group that can save the most comes first",
+        lambda: warn(offsets=MANY)()[0][:16],
+        "consumer group f",
+    ),
+    (
+        "five are named",
+        lambda: warn(offsets=MANY)()[5:],
+        ["1 more consumer groups or topics have such messages."],
+    ),
     ("only the first name server warns", warn(host=2), []),
     ("the second stands in for it", lambda: len(warn(host=2, master=2, down=[1])()), 1),
     ("a master that is down is left to its own status", warn(master=2, down=[2]), []),
@@ -90,6 +121,10 @@ CASES: list[Case] = [
         report(),
         'brokers_rocketmq_consumer_expiring{consumer_group="billing",topic="orders"} 21\n',
     ),
-    ("the advice fits dead letters", lambda: Aging(topics=(DEAD,)).run("rocketmq-expiry warnings"), Ends(0, "Read that topic")),
+    (
+        "the advice fits dead letters",
+        lambda: Aging(topics=(DEAD,)).run("rocketmq-expiry warnings"),
+        Ends(0, "Read that topic"),
+    ),
     ("a slave reports none", report(host=2), ""),
 ]

@@ -141,12 +141,15 @@ LOWERED = [f"set minInSyncReplicas=1 on {host}" for host in (1, 2)]
 
 
 def shrink(minimum: int, **state: Any) -> Callable[[], Outcome]:
-    return leave("mq-3/a", settings=b"minInSyncReplicas=2", environment={"MIN_IN_SYNC": str(minimum)}, **state)
+    return leave(
+        "mq-3/a", settings=b"minInSyncReplicas=2", environment={"MIN_IN_SYNC": str(minimum)}, **state
+    )
 
 
 def read_progress() -> str:
     remove_orders({"billing": {}}, later={40: PROGRESS[40]}, files={"/run/rocketmq/": ""})()
     return locate("/run/rocketmq/leaving").read_text()
+
 
 GRANTED = {"/etc/rocketmq/readers.json": json.dumps({"billing": ["orders"]})}
 

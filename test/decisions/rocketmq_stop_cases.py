@@ -99,7 +99,11 @@ CASES: list[Case] = [
         Ends(0, "", STOP, "elect 3"),
     ),
     ("it picks the first replica in sync", run("hand-over"), Ends(0, "", STOP, "elect 2")),
-    ("or one whose host leads no group", lambda: Spread(groups="ab").run("rocketmq-node hand-over"), Ends(0, "", STOP, "elect 3")),
+    (
+        "or one whose host leads no group",
+        lambda: Spread(groups="ab").run("rocketmq-node hand-over"),
+        Ends(0, "", STOP, "elect 3"),
+    ),
     ("it never hands over to a replica that is behind", run("hand-over", in_sync=[1]), ALONE),
     (
         "it takes writes again if a running replica does not catch up",

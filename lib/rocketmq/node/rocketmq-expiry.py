@@ -43,7 +43,7 @@ class Unread(NamedTuple):
 
 
 def list_readers(broker: str) -> Iterator[tuple[str, str, dict[str, int]]]:
-    """Lists group, topic and offsets. Dead letters that no group reads count for the group that failed them."""
+    """Lists group, topic and offsets. Dead letters that no group reads count for their own group."""
     topics = remoting.told(broker, ALL_TOPICS, signed=True)["topicConfigTable"]
     # The offsets of a deleted group can remain.
     groups = remoting.told(broker, ALL_GROUPS, signed=True)["subscriptionGroupTable"]
@@ -108,8 +108,8 @@ def describe(parts: list[Unread]) -> str:
     if topic == DEAD_LETTERS + group:
         subject, advice = "has unread dead letters in", "Read that topic"
     return (
-        f"consumer group {group} {subject} topic {topic}, which keeps {hours} hours: {', and '.join(losses)}. "
-        f"{advice}, raise retentionHours, or delete the group if it is unused."
+        f"consumer group {group} {subject} topic {topic}, which keeps {hours} hours: "
+        f"{', and '.join(losses)}. {advice}, raise retentionHours, or delete the group if it is unused."
     )
 
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env -S python3 -B
 # rocketmq-space JSON
 # Exits 0 unless a default would fill the disks or the memory of a running cluster, and then prints the line
-# to add. JSON has `hours` if the code sets no retention, the `brokerMiB` of a new replica if it sets no copies,
-# and `hasOneMachine`. A broker that does not answer counts as having room.
+# to add. JSON has `hours` if the code sets no retention, the `brokerMiB` of a new replica if it sets no
+# copies, and `hasOneMachine`. A broker that does not answer counts as having room.
 import contextlib
 import json
 import re
@@ -72,7 +72,9 @@ def find_shortages(running: dict[str, Broker], added: list[str], hours: int) -> 
     logs = {remoting.group_of(address): broker for address, broker in running.items()}
     disks: dict[str, list[str]] = {}
     for address in [*running, *added]:
-        disks.setdefault("the engine" if DEFAULTS["hasOneMachine"] else remoting.host_of(address), []).append(address)
+        disks.setdefault("the engine" if DEFAULTS["hasOneMachine"] else remoting.host_of(address), []).append(
+            address
+        )
     for name, addresses in disks.items():
         own = [running[address] for address in addresses if address in running]
         copied = [logs[group] for group in map(remoting.group_of, addresses) if group in logs]
@@ -81,7 +83,7 @@ def find_shortages(running: dict[str, Broker], added: list[str], hours: int) -> 
         size = (own or list(running.values()))[0].disk_bytes
         room = size * max(0, MAX_USE - (own[0].disk_use if own else 0))
         if growth > max(room, size * MIN_GROWTH):
-            yield f"about {growth / GIB:.3g} GiB more on the disk of {name}, which has room for {room / GIB:.3g}"
+            yield f"about {growth / GIB:.3g} GiB more on the disk of {name}, with room for {room / GIB:.3g}"
 
 
 def find_memory_shortage(added: list[str]) -> str | None:
@@ -99,7 +101,9 @@ def check() -> None:
     running = {address: broker for address, broker in answers if broker}
     if not running:
         return
-    added = [address for group in CLUSTER["groups"] for address in list_added(group) if address not in running]
+    added = [
+        address for group in CLUSTER["groups"] for address in list_added(group) if address not in running
+    ]
     hours, held = DEFAULTS.get("hours", 0), [broker.hours for broker in running.values()]
     of_disks, of_memory = next(find_shortages(running, added, hours), None), find_memory_shortage(added)
     changes = {}
