@@ -150,7 +150,7 @@ function replicationAlerts(series: Series): readonly AlertRule[] {
       forSeconds: 0,
       severity: 'critical',
       summary: {
-        en: 'A failover discarded about {value} writes that only {host} had',
+        en: 'A failover discarded writes that only {host} had: about {value}',
         zh: '主从切换丢弃了约 {value} 次仅存在于 {host} 的写入',
       },
       next: 'status',

@@ -282,6 +282,22 @@ function alertSteps(): void {
     await must('docker', 'start', ...killed);
   });
 
+  step('fires an alert for a write that a failover has discarded', async () => {
+    const [monitoring, { cluster }] = [await watched(), life];
+    const [primary, second, third] = await roles();
+    const heal = await hold(apart(cluster.names(primary), cluster.names(second, third)));
+    await tell(primary, 'CONFIG SET min-replicas-to-write 0');
+    await tell(primary, 'SET discarded yes');
+    await tell(primary, 'CONFIG SET min-replicas-to-write 1');
+    await monitoring.fires('TwoPrimaries');
+    await heal();
+    const { annotations } = await monitoring.fires('WritesDiscarded');
+    expect(annotations['summary']).toBe(
+      `A failover discarded writes that only ${cluster.group}-${primary} had: about 1`,
+    );
+    expect((await cluster.brokers('status')).output).toContain('discarded up to 1 write');
+  });
+
   soakStep(
     'starts dead servers with restart, and dead proxies with repair, beside the sidecars of monitoring',
     async () => {
