@@ -2,7 +2,7 @@ import { describeProgram } from '../core/model/hosts/components';
 import { HostAlias } from '../core/model/hosts/host';
 import { programs, serverOf } from '../core/model/hosts/image-needs';
 import { privateFile, readableFile, serverService } from '../core/model/hosts/server-service';
-import { FileSpec, SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../core/model/hosts/service';
+import { Command, FileSpec, SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../core/model/hosts/service';
 import { tcpPort } from '../core/model/network/ports';
 import { SecretForm } from '../core/model/secrets/secret-form';
 import { bashProgram } from '../core/node/program';
@@ -27,6 +27,13 @@ import { Account } from './user';
 export const NODE = `${SCRIPTS_DIRECTORY}/valkey-node`;
 /** The program that makes a running server follow its files. */
 export const APPLY_DECLARATIONS_SCRIPT = `${SCRIPTS_DIRECTORY}/valkey-declared`;
+/** Prints nothing until a roll-out has delivered the script. */
+const REPORT_DISCARDED: Command = [
+  'sh',
+  '-c',
+  '[ ! -x "$0" ] || "$0" metrics',
+  `${SCRIPTS_DIRECTORY}/valkey-discarded`,
+];
 const SENTINEL_MIB = 32;
 /** A sentinel rewrites the password into its file without quotes. */
 const INNER_PASSWORD_FORM: SecretForm = {
@@ -171,7 +178,7 @@ function withHandOver(server: ServiceSpec, group: ValkeyGroup): ServiceSpec {
         optionalScript,
       ),
     ],
-    reports: [{ command: [`${SCRIPTS_DIRECTORY}/valkey-discarded`, 'metrics'], everySeconds: 10 }],
+    reports: [{ command: REPORT_DISCARDED, everySeconds: 10 }],
     operations: {
       ...server.operations,
       check: [`${SCRIPTS_DIRECTORY}/valkey-trial`],

@@ -79,7 +79,7 @@ preview() {
 # Leaves the disk as that of a new host. Empty sentinels name the first host, which loads a dump that it finds.
 restore() {
   local store=$HOME_FOLDER/appendonlydir
-  rm -rf "$HOME_FOLDER"/{joined,locked-users.acl,sentinel.conf,*.rdb,*.aof} "$store" "$OFFSETS"
+  rm -rf "$HOME_FOLDER"/{joined,locked-users.acl,offsets,sentinel.conf,*.rdb,*.aof} "$store"
   [[ ! -e $1 ]] || ln "$1" "$HOME_FOLDER/dump.rdb"
   sync "$HOME_FOLDER"
 }

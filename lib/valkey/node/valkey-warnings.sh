@@ -97,6 +97,7 @@ warn_of_denials() {
     }'
 }
 
-run_optional valkey-discarded warn
+# Hosts of earlier releases do not have it.
+[[ ! -x /opt/brokers/bin/valkey-discarded ]] || /opt/brokers/bin/valkey-discarded warn
 warn_of_buffers
 warn_of_denials
