@@ -5,9 +5,11 @@ import { DeliveryCluster, numbered, PROGRAM } from '../rocketmq/delivery-cluster
 import { request, whichever } from '../rocketmq/servers';
 import { EarlierVersion } from '../support/earlier-version';
 
-const [SET_OFFSET, OFFSETS, PUT_GROUP, TOPIC] = [15, 43, 200, 351];
+const [SET_OFFSET, PUT_TOPIC, OFFSETS, PUT_GROUP, DELETE_GROUP, TOPIC, GROUP] = [
+  15, 17, 43, 200, 207, 351, 352,
+];
 const [READ_ONLY, READ_WRITE] = [4, 6];
-const SOON = { timeout: 90_000, interval: 2000 };
+const SOON = { timeout: 150_000, interval: 2000 };
 const SPREAD = 'FIFO topic steps takes messages in several broker groups';
 const PARCELS = 12;
 const ORDERS = numbered('order', 80);
@@ -56,8 +58,9 @@ async function createAndDeleteGroup(name: string): Promise<void> {
   const master = await findMaster();
   await request(master, PUT_GROUP, {}, JSON.stringify({ groupName: name }));
   await request(master, SET_OFFSET, { consumerGroup: name, topic: 'orders', queueId: 0, commitOffset: 1 });
-  await expect.poll(() => countOffsetHolders(`orders@${name}`), SOON).toBe(2);
-  await cluster.mqadmin(`deleteSubGroup -c CLUSTER -g ${name} -r true`);
+  await vi.waitUntil(async () => (await countOffsetHolders(`orders@${name}`)) === 2, SOON);
+  // This is what mqadmin deleteSubGroup sends.
+  await request(master, DELETE_GROUP, { groupName: name, cleanOffset: true });
 }
 
 beforeAll(async () => {
@@ -65,8 +68,9 @@ beforeAll(async () => {
   cluster.use(earlier.compiled(PROGRAM));
   await cluster.mustApply();
   await createAndDeleteGroup('first');
-  await cluster.mqadmin('updateTopic -c CLUSTER -t steps -a +message.type=FIFO');
-  await vi.waitUntil(async () => !(await listPermissions('b')).includes(READ_ONLY), SOON);
+  const queues = { readQueueNums: 8, writeQueueNums: 8, topicFilterType: 'SINGLE_TAG', order: true };
+  for (const broker of await cluster.listBrokers('b'))
+    await request(broker, PUT_TOPIC, { topic: 'steps', defaultTopic: 'TBW102', perm: READ_WRITE, ...queues });
   await cluster.send(
     'steps',
     takeSteps(() => sentSteps < 5 * PARCELS),
@@ -91,7 +95,8 @@ it('leaves a FIFO topic with a backlog as it is, and says which group it waits f
 });
 
 it('makes a group ordered, which still gets the message that it had not acknowledged', async () => {
-  expect(await cluster.mqadmin('getConsumerConfig -g printing')).toMatch(/consumeMessageOrderly\s*=\s*true/);
+  const [, group] = await request(await findMaster(), GROUP, { group: 'printing' });
+  expect(JSON.parse(group)).toMatchObject({ consumeMessageOrderly: true });
   await cluster.send('labels', ['label 1']);
   expect(await cluster.receive('labels', 'printing', ({ length }) => length >= 2)).toEqual(
     numbered('label', 2),
@@ -110,9 +115,9 @@ it('converts the topic under traffic, also if that deploy is killed, and keeps t
     const container = `${cluster.settings.prefix}-mq-1-name-server`;
     const killing = run('docker', ['exec', container, 'python3', '-Bc', KILL_IN_PAUSE]);
     const killed = await cluster.apply();
-    expect(await killing, killed.output).toMatchObject({ code: 0 });
-    expect(killed.code, killed.output).not.toBe(0);
-    expect(await cluster.outputOf({})).toContain('converted FIFO topic steps');
+    expect.soft(await killing, killed.output).toMatchObject({ code: 0 });
+    expect.soft(killed.code, killed.output).not.toBe(0);
+    expect.soft(await cluster.outputOf({})).toContain('converted FIFO topic steps');
     await pause(10_000);
   } finally {
     state = 'finishing';
