@@ -33,7 +33,7 @@ it('upgrades under traffic, and keeps the backlog and the offsets', async () => 
   await traffic.goesOn();
   expect((await traffic.stop()).lost).toEqual([]);
   expect(await cluster.drain('grown', 'billing')).toHaveLength(25);
-  expect(await cluster.succeeds('status')).not.toContain('consumer group');
+  expect(await cluster.succeeds('status', '--verbose')).not.toContain('has not read');
 });
 
 it('then flushes, closes segments daily, and keeps offsets for a year', async () => {

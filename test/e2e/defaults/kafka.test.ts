@@ -9,7 +9,9 @@ const cluster = new DefaultKafka({
 });
 
 async function listWarnings(): Promise<readonly string[]> {
-  return (await cluster.succeeds('status')).match(/consumer group .*?(?=\. Start)/g)?.sort() ?? [];
+  return (
+    (await cluster.succeeds('status', '--verbose')).match(/consumer group .*?(?=\. Start)/g)?.sort() ?? []
+  );
 }
 
 beforeAll(async () => {
@@ -81,7 +83,9 @@ it('names a group that has one such record, but none that has only the end of a 
 
 it('reverts a manual change that stops the flushing, and stops it for the option', async () => {
   await cluster.cli('kafka-configs --alter --topic first --add-config flush.messages=5000');
-  expect((await cluster.command('status')).output).toContain('flush.messages of topic first is 5000');
+  expect((await cluster.brokers('status', '--verbose')).output).toContain(
+    'flush.messages of topic first is 5000',
+  );
   cluster.change({ settings: { [FLUSH]: 1_000_000_000 } });
   await cluster.mustApply();
   expect(await cluster.readProperties(FLUSH)).toEqual([['1000000000']]);
