@@ -15,7 +15,16 @@ export interface WaitBounds {
 
 const VALKEY: WaitBounds = {
   any: 16,
-  faults: { 'stop primary': 6, 'stop host of the primary': 8, 'stall primary briefly': 8, 'kill replica': 6 },
+  faults: {
+    'stop primary': 6,
+    'stop host of the primary': 8,
+    'stall primary briefly': 8,
+    'kill replica': 6,
+    'restart all': 20,
+    'pause primary': 20,
+    'freeze primary': 18,
+    'power cut': 45,
+  },
 };
 
 /**
