@@ -45,8 +45,8 @@ export interface ValkeyUserOptions {
    * which excludes `SORT`, `FLUSHDB` and `CONFIG GET`.
    *
    * Spring needs `KEYS` to clear a cache, and BullMQ needs `CLIENT LIST` for `getWorkers`. They show all keys
-   * and all clients, so a user with limited `keys` does not get them by default. `KEYS` blocks the server while
-   * it scans.
+   * and all clients, so a user with limited `keys` does not get them by default. `KEYS` blocks the server
+   * while it scans.
    *
    * The user `default` always has all write commands, including `FLUSHALL`, because a starting server replays
    * transactions as that user.

@@ -3,8 +3,8 @@
 
 # Prints whether the sentinels have `replaced` the primary at `address` or have begun to, or it `stays`.
 # It is `awaited` while a majority waits for its answer, and would give it up after the declared `timeout`.
-# `views` has a line for each sentinel that answers, the newest first: epoch, primary, problem, the milliseconds
-# of its wait, and its own timeout.
+# `views` has a line for each sentinel that answers, the newest first: epoch, primary, problem, the
+# milliseconds of its wait, and its own timeout.
 fate_of_primary() {
   local address='' majority=0 timeout=0 views='' "$@"
   local epoch primary problem waited own_timeout newest='' down=0 waiting=0 decision=stays

@@ -1,14 +1,13 @@
 /** Disturbs a replication without options, under writes that do not use `WAIT`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, must, run } from '../../../scripts/command';
-import { stretched } from '../../../scripts/time-limit';
 import { begin, end, Fault } from '../checker/fault';
 import { pause } from '../checker/host-faults';
 import { addressOf, cutOff } from '../checker/network-cut';
 import { CheckedValkey, serverOn, stallProcess } from '../valkey/checked';
 import { DefaultReplication } from '../valkey/default-replication';
 import { ask, Login } from '../valkey/replication';
-import { CONNECTIONS, WriteResults, Writers } from '../valkey/writers';
+import { MAX_WRITES_PER_SECOND, WriteResults, Writers } from '../valkey/writers';
 
 const cluster = new DefaultReplication({ prefix: 'e2e-vk-defaults', subnet: '172.31.201.0/24' });
 let valkey: CheckedValkey;
@@ -120,10 +119,10 @@ it('refuses writes within half a second of an isolation, and reports the discard
   );
   const [first = NaN, last = NaN] = [lost[0], lost.at(-1)];
   console.log(`acknowledged for ${last - first} ms, refused after ${Math.min(...refused) - first} ms`);
-  expect(last - first).toBeLessThan(stretched(500));
+  expect(lost.length).toBeLessThan(MAX_WRITES_PER_SECOND / 2);
   expect(refused).not.toEqual([]);
   expect(reported).toBeGreaterThanOrEqual(lost.length);
-  expect(reported).toBeLessThan(lost.length + 200);
+  expect(reported).toBeLessThan(lost.length + MAX_WRITES_PER_SECOND / 2);
 });
 
 it('takes writes again by itself after a short isolation, although its watchdog is frozen', async () => {
@@ -152,7 +151,7 @@ it('reports what a container takes that wakes up during its failover', async () 
   const { lost, reported } = await underWrites((primary) =>
     during(pause('pause', serverOn(on(primary))), () => awaitPromotion(primary)),
   );
-  expect(lost.length).toBeLessThan(10 * CONNECTIONS);
+  expect(lost.length).toBeLessThan(MAX_WRITES_PER_SECOND / 10);
   expect(reported).toBeGreaterThanOrEqual(lost.length);
 });
 

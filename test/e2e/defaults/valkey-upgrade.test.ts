@@ -1,4 +1,4 @@
-/** Upgrades a replication of release 0.7.0 that has data, a client, and users that were locked out by hand. */
+/** Upgrades a replication of release 0.7.0 with data, a client, and users that are locked out by hand. */
 import { must } from '../../../scripts/command';
 import { addressOf } from '../checker/network-cut';
 import { EarlierVersion } from '../support/earlier-version';

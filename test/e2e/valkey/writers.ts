@@ -4,7 +4,8 @@ import { RedisClient } from '@redis/client';
 import { eventually } from '../../../scripts/command';
 import { ask, Login } from './replication';
 
-export const CONNECTIONS = 4;
+const [CONNECTIONS, GAP_MILLISECONDS] = [4, 10];
+export const MAX_WRITES_PER_SECOND = (CONNECTIONS * 1000) / GAP_MILLISECONDS;
 const newClient = RedisClient.factory();
 
 /** What became of the writes. Times are in milliseconds. */
@@ -64,7 +65,7 @@ export class Writers {
           const id = String((this.sent += 1));
           await client.sendCommand(['SADD', this.key, id]);
           this.acknowledged.set(id, performance.now());
-          await sleep(10);
+          await sleep(GAP_MILLISECONDS);
         }
       } catch (error) {
         if (String(error).includes('NOREPLICAS')) this.refused.push(performance.now());
