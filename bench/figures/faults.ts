@@ -10,6 +10,9 @@ interface ProductRuns {
   readonly runs: Readonly<Record<string, string>>;
 }
 
+/** What release 0.7.0 lost in one round of the run `valkey`. That run may lose a fifth of it. */
+export const VALKEY_LOST_BY_0_7 = 383;
+
 export const PRODUCTS: readonly ProductRuns[] = [
   {
     title: 'RabbitMQ',
@@ -49,13 +52,13 @@ export const PRODUCTS: readonly ProductRuns[] = [
     title: 'Valkey',
     note:
       'The waits include those of clients that ask the sentinels. Without `WAIT`, an isolated primary ' +
-      'acknowledges writes that are then lost. In a stall, the primary wakes up during its failover.',
+      'acknowledges writes that are then lost. In a stall its process wakes up during its failover, and in a ' +
+      'freeze its whole container, which `valkey-wait` leaves out. With its own defaults, release 0.7.0 lost ' +
+      `${VALKEY_LOST_BY_0_7} writes in nine of these faults.`,
     runs: {
       valkey: 'Writes without `WAIT`',
       'valkey-wait': '`WAIT 1`',
-      'valkey-wait-5s': '`WAIT 1`, `downAfterMilliseconds: 5000`',
-      'valkey-stall': '`WAIT 1`, `downAfterMilliseconds: 5000`',
-      'valkey-wait-all': '`WAIT 2`, `downAfterMilliseconds: 5000`',
+      'valkey-wait-all': '`WAIT 2`',
     },
   },
 ];

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { VALKEY_LOST_BY_0_7 } from '../../bench/figures/faults';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
 import { Fault } from '../../test/e2e/checker/fault';
 import {
@@ -29,8 +30,6 @@ import { Disks } from '../recovery/disks';
 const TIMEOUT_SECONDS = 5;
 const CUT = 'cut primary off';
 const STOP_HOST = 'stop host of the primary';
-/** What release 0.7.0 loses without `WAIT` in one round of these faults; see `docs/figures.md`. */
-const LOST_BY_0_7 = 383;
 const ALWAYS: Promises = { reordered: { atMost: 0 }, unhealed: { atMost: 0 } };
 const TIMEOUT_MILLISECONDS = CHECK_TIMEOUT_MILLISECONDS + 300_000;
 
@@ -98,7 +97,7 @@ describe('Valkey under the checker', () => {
           const rounds = findings.faults.filter(({ fault }) => fault === CUT).length;
           return {
             ...promiseFailover(),
-            lost: { atLeast: 1, atMost: Math.floor((rounds * LOST_BY_0_7) / 5) },
+            lost: { atLeast: 1, atMost: Math.floor((rounds * VALKEY_LOST_BY_0_7) / 5) },
           };
         },
       });

@@ -74,7 +74,7 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
     },
   },
   valkey: VALKEY,
-  'valkey-wait': VALKEY,
+  'valkey-wait': { any: 30, faults: { 'stop primary': 6 } },
   // No write is confirmed until the failed host is a replica again.
   'valkey-wait-all': {
     any: 46,
