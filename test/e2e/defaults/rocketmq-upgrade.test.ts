@@ -2,7 +2,7 @@
 import { Login } from '../../../examples/rocketmq/clients';
 import { must } from '../../../scripts/command';
 import { begin, end } from '../checker/fault';
-import { coverLog } from '../rocketmq/covered-log';
+import { coverLog, STORE } from '../rocketmq/covered-log';
 import { receiveAll, sendNumbered } from '../rocketmq/numbered-messages';
 import { storedIn } from '../rocketmq/servers';
 import { EarlierVersion } from '../support/earlier-version';
@@ -37,7 +37,7 @@ afterAll(async () => {
 
 it('changes no server if the new defaults would fill a disk, and prints the lines to add', async () => {
   const starts = await listStarts();
-  const smallDisk = coverLog(`${cluster.name}-1-broker-a`, 880);
+  const smallDisk = coverLog(`${cluster.name}-1-broker-a`, 840, STORE);
   await begin(smallDisk);
   const error = await cluster.errorOf({}).finally(() => end(smallDisk));
   expect(error).toContain('Make room first, or add to the cluster: retentionHours: 48, copies: 2');
