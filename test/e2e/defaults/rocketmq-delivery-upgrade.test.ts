@@ -98,9 +98,9 @@ it('makes a group ordered, which still gets the message that it had not acknowle
   const [, group] = await request(await findMaster(), GROUP, { group: 'printing' });
   expect(JSON.parse(group)).toMatchObject({ consumeMessageOrderly: true });
   await cluster.send('labels', ['label 1']);
-  expect(await cluster.receive('labels', 'printing', ({ length }) => length >= 2)).toEqual(
-    numbered('label', 2),
-  );
+  const received = await cluster.receive('labels', 'printing', ({ length }) => length >= 2);
+  // The redelivery comes from another queue.
+  expect(received.sort()).toEqual(numbered('label', 2));
   expect(await cluster.receive('labels', 'printing', () => false, { seconds: 15 })).toEqual([]);
 });
 
