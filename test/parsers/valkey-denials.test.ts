@@ -36,9 +36,13 @@ describe('the warnings of a Valkey server', () => {
     expect(await warnAfter(...commands)).toMatch(warning);
   });
 
-  it('name the default commands that the library has', async () => {
-    const commands = /by default \['(.*)'\]/.exec(await warnAfter('KEYS *'))?.[1]?.split("', '") ?? [];
-    expect(rulesOf('test', 'app', { commands })).toEqual(rulesOf('test', 'app', {}));
+  it.each(['orders:*', '*'])('name the default commands of a user with the keys %s', async (pattern) => {
+    const keys = [pattern];
+    await output(
+      `echo 'user app on >any ${rulesOf('test', 'app', { keys }).server.join(' ')}' >/etc/valkey/users.acl`,
+    );
+    const commands = /by default \['(.*)'\]/.exec(await warnAfter('SORT orders:1'))?.[1]?.split("', '") ?? [];
+    expect(rulesOf('test', 'app', { keys, commands })).toEqual(rulesOf('test', 'app', { keys }));
   });
 
   it('show no value, id, password or control character', async () => {
