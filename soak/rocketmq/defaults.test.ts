@@ -4,7 +4,6 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { Login } from '../../examples/rocketmq/clients';
 import { eventually, must } from '../../scripts/command';
 import { begin, end } from '../../test/e2e/checker/fault';
-import { freeze } from '../../test/e2e/checker/host-faults';
 import { DefaultRocketMq } from '../../test/e2e/defaults/rocketmq-cluster';
 import { receiveAll, sendNumbered } from '../../test/e2e/rocketmq/numbered-messages';
 import { request, sendTo, untilAllServe, whichever } from '../../test/e2e/rocketmq/servers';
@@ -13,6 +12,7 @@ import { Traffic } from '../../test/e2e/traffic/traffic';
 import { Disks } from '../recovery/disks';
 
 const CONFIGURE = 25;
+const STOP_JAVA = 'kill -STOP $(grep -slx java /proc/[0-9]*/comm | cut -d/ -f3)';
 const RECOVERY_SECONDS = 600;
 const cluster = new DefaultRocketMq({ prefix: 'e2e-mq-defaults', subnet: '172.31.62.0/24' });
 const disks = new Disks(cluster);
@@ -21,6 +21,12 @@ let login: Login;
 const recover = async (): Promise<void> => untilAllServe(await cluster.containers(/./), RECOVERY_SECONDS);
 const masterOf = async (group: RegExp): Promise<string> =>
   whichever(await cluster.containers(group), 'master of')(0);
+
+function untilTakesMessage(group: RegExp): Promise<true> {
+  const send = async (): Promise<true | undefined> =>
+    (await sendTo(await masterOf(group), 'payments')).code === 0 || undefined;
+  return eventually('a master takes a message', 120, send);
+}
 
 /** Starts `containers` again after the test. */
 function restartLater(containers: readonly string[]): void {
@@ -56,13 +62,12 @@ it('names a group whose unread messages or dead letters are near their expiry', 
   const retain = (hours: number): Promise<unknown> =>
     Promise.all(brokers.map((broker) => request(broker, CONFIGURE, {}, `fileReservedTime=${hours}`)));
   await retain(0);
-  const { output } = await cluster.command('status').finally(() => retain(168));
-  expect(output).toMatch(
-    /warning: consumer group orders has not read messages of topic orders.*: 50 will be/,
-  );
+  const status = await cluster.command('status').finally(() => retain(168));
+  const output = status.output.replace(/\s+/g, ' ');
+  expect(output).toMatch(/consumer group orders has not read messages of topic orders[^:]*: 50 will be/);
   // This group has never connected.
-  expect(output).toMatch(/warning: consumer group audit has not read messages .*: 1 will be/);
-  expect(output).toMatch(/warning: consumer group audit has unread dead letters in .*: 1 will be/);
+  expect(output).toMatch(/consumer group audit has not read messages [^:]*: 1 will be/);
+  expect(output).toMatch(/consumer group audit has unread dead letters in [^:]*: 1 will be/);
 });
 
 it('loses no acknowledged message in a power cut of all hosts, even if the masters start last', async () => {
@@ -94,23 +99,23 @@ it('takes messages in both groups while a host is down', async () => {
   const down = await cluster.containers(/-it-2-/);
   restartLater(down);
   await must('docker', 'kill', ...down);
-  for (const group of [/[13]-broker-a/, /[13]-broker-b/]) {
-    const send = async (): Promise<true | undefined> =>
-      (await sendTo(await masterOf(group), 'payments')).code === 0 || undefined;
-    await eventually('a master takes a message', 120, send);
-  }
+  for (const group of [/[13]-broker-a/, /[13]-broker-b/]) await untilTakesMessage(group);
   expect(await sendNumbered(login, 'meanwhile', 40)).toHaveLength(40);
 }, 1_200_000);
 
 it('acknowledges no message that only the master has', async () => {
   const master = await masterOf(/broker-a/);
   const slaves = (await cluster.containers(/broker-a/)).filter((each) => each !== master);
+  const [first = '', second = ''] = slaves;
   restartLater(slaves);
-  await Promise.all(slaves.map(freeze));
-  // The master learns that its slaves are gone while this message waits for them.
+  await must('docker', 'kill', first);
+  await untilTakesMessage(/broker-a/);
+  // Unlike a paused container, a stopped process gets no moment to answer before it is killed.
+  await must('docker', 'exec', second, 'sh', '-c', STOP_JAVA);
+  // The master learns that its last slave is gone while this message waits for it.
   const waiting = sendTo(master, 'orders');
-  await pause(1500);
-  await must('docker', 'kill', ...slaves);
+  await pause(1000);
+  await must('docker', 'kill', second);
   expect.soft((await waiting).code, 'the waiting message').not.toBe(0);
   await pause(10_000);
   expect((await sendTo(master, 'orders')).remark).toContain('in-sync replicas not enough');
