@@ -30,7 +30,7 @@ RUN groupadd --gid 3000 --system rocketmq \
     && useradd --uid 3000 --system --home-dir /var/lib/rocketmq --gid rocketmq rocketmq \
     && install -d -o rocketmq -g rocketmq /var/lib/rocketmq
 COPY --from=archives /archives /opt/rocketmq/lib
-# A deploy warns about an image without delivery.patch or lost-messages.patch in /opt/rocketmq.
+# A deploy rejects an image without delivery.patch or lost-messages.patch in /opt/rocketmq.
 COPY apply-patch.py delivery.patch idle-cpu.patch lost-messages.patch proxy-start.patch /opt/rocketmq/
 RUN python3 /opt/rocketmq/apply-patch.py /opt/rocketmq/lib /opt/rocketmq/*.patch
 VOLUME /var/lib/rocketmq
