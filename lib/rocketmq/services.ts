@@ -56,7 +56,7 @@ export function leaveCommand(brokers: object, minInSyncReplicas: number): Comman
   return ['env', `MIN_IN_SYNC=${minInSyncReplicas}`, script, `--declared=${JSON.stringify(brokers)}`];
 }
 
-/** The build leaves the patch files in the image. Without them, RocketMQ loses, skips and reorders messages. */
+/** The build leaves the patch files in the image. Without them, RocketMQ loses and skips messages. */
 const PATCHES = {
   'the patches of images/rocketmq': 'ls /opt/rocketmq/delivery.patch /opt/rocketmq/lost-messages.patch',
 };

@@ -35,7 +35,7 @@ export interface RocketMqConsumerGroupOptions extends RemovalOptions {
   /**
    * Whether gRPC consumers get each message only after the one before it in its queue, in all topics of the
    * group. After its last retry, a failed message becomes a dead letter and the consumer moves on.
-   * @default true if a grant lets the group read a FIFO topic, also for an existing group, and otherwise false
+   * @default true if a grant lets it read a FIFO topic, also for an existing group, and otherwise false
    */
   readonly ordered?: boolean;
   /** Alert thresholds, if `Monitoring` watches the cluster. A change affects no broker. @default no alerts */

@@ -117,7 +117,9 @@ it('skips the backlog for a new group whose offsets were reset, as the manual sa
 
 it('rejects an image without the patches before it changes a server', async () => {
   const image = `${cluster.settings.prefix}:unpatched`;
-  onTestFinished(async () => void (await run('docker', ['rmi', image])));
+  onTestFinished(async () => {
+    await run('docker', ['rmi', image]);
+  });
   await anotherBuild(engineImages().rocketmq, image, 'RUN rm /opt/rocketmq/delivery.patch');
   const listStarts = async (): Promise<string> =>
     must('docker', 'inspect', '--format={{.State.StartedAt}}', ...(await cluster.listBrokers()));
