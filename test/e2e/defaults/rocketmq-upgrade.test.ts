@@ -51,7 +51,7 @@ it('adds a replica to both groups before it raises their minimum, and keeps all 
   const traffic = await Traffic.start(rocketMqClient(login, 'payments'));
   const output = await cluster.outputOf({});
   const report = await traffic.stop();
-  console.log(output, report);
+  console.log(report);
   expect(output.match(/: (?:created|restarting|replac\w+)/g)?.lastIndexOf(': created')).toBe(1);
   expect(report.lost).toEqual([]);
   expect(await countOrders(/broker-a/)).toEqual([inA, inA, inA]);
