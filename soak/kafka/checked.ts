@@ -130,7 +130,14 @@ export class CheckedKafka {
   /** Fills the disk of a broker that leads a partition. Refuses a disk of 1 GiB or more, which may be shared. */
   public fillDisk(name: string, number: number): Fault {
     const broker = `${this.name}-${number}-broker`;
-    const onDisk = ['docker', 'run', '--rm', '--network=none', `--volumes-from=${broker}`, TOOLS_IMAGE] as const;
+    const onDisk = [
+      'docker',
+      'run',
+      '--rm',
+      '--network=none',
+      `--volumes-from=${broker}`,
+      TOOLS_IMAGE,
+    ] as const;
     const isSmall = `[ $(($(stat -f -c '%b * %S' ${DISK}))) -lt ${2 ** 30} ]`;
     const fill = `${isSmall} && ! head -c 1G /dev/zero >${DISK}/full`;
     return {
