@@ -39,3 +39,13 @@ it('an idle broker sleeps but stores the same', async () => {
     'sleeps afterwards',
   ]);
 });
+
+it('a declared group starts at the oldest message after retention has deleted earlier ones', async () => {
+  const script = readFileSync(join(__dirname, 'rocketmq-late-group.py'), 'utf8');
+  const { output } = await runInImage('python3', '-c', script);
+  expect(output.match(/(?<=^step: ).*/gm), output).toEqual([
+    'stored from 6',
+    'declared pulls from 6, and pops 6',
+    'other pulls from the end, and pops 1',
+  ]);
+});

@@ -1,8 +1,8 @@
 """Starts consumer groups at the beginning of the queues where they have no offset.
 
-Stock RocketMQ starts them at the end once the first message has left the page cache. With delivery.patch,
-a declared group needs no offset. One that reads a topic still gets offsets in its new queues, so that their
-messages count as lag.
+Stock RocketMQ starts them at the end once retention has deleted a queue's first message. With
+delivery.patch, a declared group needs no offset. One that reads a topic still gets offsets in its new
+queues, so that their messages count as lag.
 """
 
 from collections.abc import Iterable, Iterator, Sequence

@@ -28,7 +28,7 @@ const cluster = new DeliveryCluster({
   prefix: 'e2e-rocket-upgrade',
   subnet: '172.31.172.0/24',
   layout: { hosts: 2, replication: 'async' },
-  topics: { steps: { type: 'FIFO' }, labels: { type: 'FIFO' }, orders: {}, filler: {} },
+  topics: { steps: { type: 'FIFO' }, labels: { type: 'FIFO' }, orders: {} },
   readers: { shipping: ['steps'], printing: ['labels'], late: ['orders'] },
 });
 let earlier: EarlierVersion;
@@ -134,7 +134,6 @@ it('drops the offsets of a deleted group on the slave too', async () => {
 });
 
 it('delivers everything to a late group from a slave that stands in for its master', async () => {
-  await cluster.ageMessages();
   await must('docker', 'kill', await findMaster());
   expect(await cluster.findMissing('orders', 'late', ORDERS, 150)).toEqual([]);
 });

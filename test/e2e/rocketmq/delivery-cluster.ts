@@ -18,15 +18,6 @@ export const SPRING_STARTER = ['spring-boot-starter:2.3.4'];
 /** The shortest time for which a proxy hides a message from other consumers. */
 const INVISIBLE_MILLISECONDS = 10_000;
 
-/** A direct write drops its range from the page cache, even where the broker has mapped it. */
-const EVICT = `
-import mmap, os
-log = os.open('/var/lib/rocketmq/store/commitlog/' + 20 * '0', os.O_RDWR | os.O_DIRECT)
-pages = mmap.mmap(-1, 1 << 24)
-os.preadv(log, [pages], 0)
-os.pwrite(log, memoryview(pages)[:len(pages[:].rstrip(bytes(1))) // 4096 * 4096], 0)
-`;
-
 /** Returns the bodies `NAME 0`, `NAME 1` and so on. */
 export function numbered(name: string, count: number): string[] {
   return Array.from({ length: count }, (_, number) => `${name} ${number}`);
@@ -58,14 +49,6 @@ export class DeliveryCluster extends Deployment<DeliverySettings> {
   public mqadmin(line: string): Promise<string> {
     const name = `${this.settings.prefix}-mq`;
     return this.succeeds('cli', name, '--', 'mqadmin', ...line.replace('CLUSTER', name).split(' '));
-  }
-
-  /** Drops the stored messages from the page cache, as time would. Needs the topic `filler`. */
-  public async ageMessages(): Promise<void> {
-    // The last page of each log stays in the cache.
-    await this.send('filler', numbered('x'.repeat(5000), 24));
-    for (const broker of await this.listBrokers())
-      await must('docker', 'exec', broker, 'python3', '-c', EVICT);
   }
 
   /** Sends each body after the one before is confirmed. In a FIFO topic, its first word is its message group. */
