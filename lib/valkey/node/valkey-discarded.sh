@@ -69,6 +69,9 @@ find_kept_offset() {
 
 count() {
   local info id kept offset sequence position writes=0 bound='up to'
+  # A long count outlasts the watchdog's loop that has started it.
+  exec 8>/run/valkey-discarded.lock
+  flock -n 8 || return 0
   info=$(ask 127.0.0.1 "$SERVER" info replication)
   [[ $(field master_link_status "$info") == up ]] || return 0
   id=$(cat "$OFFSETS/replication-id" 2>/dev/null) || id=''

@@ -20,12 +20,14 @@ export LC_ALL=C
 
 readonly TICK_MILLISECONDS=100 IDLE_MILLISECONDS=300
 # Writes pause when the replicas' hosts have been silent for 50 ms, and are rejected after 200 ms.
-readonly PROBE_MILLISECONDS=25 PAUSE_AT_PROBE=3 REJECT_AT_PROBE=9 ISOLATION_PAUSE_MILLISECONDS=250
+readonly PROBE_MILLISECONDS=25 PAUSE_AT_PROBE=2 REJECT_AT_PROBE=8 ISOLATION_PAUSE_MILLISECONDS=250
 # Outlasts a query of the sentinels.
 readonly RETURN_PAUSE_MILLISECONDS=1250 SENTINEL_SECONDS=1
 # After this much of their timeout, the sentinels may have given the primary up.
 readonly OVERDUE_PERCENT=90
 readonly RECONNECT_SECONDS=30
+# Gets a line each second, which a working loop removes.
+readonly MISSED_CHECKS=/run/brokers/watchdog-missed MAX_MISSED_CHECKS=4
 readonly LAST_FIELD=repl_backlog_histlen
 FIELDS='process_id|role|master_(link_status|replid|repl_offset)|min_slaves_good_slaves'
 FIELDS+="|aof_(rewrites|rewrite_in_progress|base_size|current_size|buffer_length)|$LAST_FIELD"
@@ -38,10 +40,11 @@ read_clock() {
   now=$((${EPOCHREALTIME/./} / 1000))
 }
 
-# Sleeps for less than a second, without a process.
+# Sleeps for less than a second, without a process. Bash 5.2 mishandles a timeout that has passed before its
+# wait begins, so no sleep is very short.
 sleep_milliseconds() {
   local seconds
-  printf -v seconds 0.%03d $(($1 > 0 ? $1 : 1))
+  printf -v seconds 0.%03d $(($1 > PROBE_MILLISECONDS ? $1 : PROBE_MILLISECONDS))
   read -r -t "$seconds" -u "$never" || true
 }
 
@@ -114,6 +117,7 @@ query() {
   if has_passed "$OVERDUE_PERCENT" "$answered_at"; then pause_for_sentinels && is_paused=1; fi
   send "$@" 'info server persistence replication' || return
   for (( ; ; )); do
+    [[ ! -s $MISSED_CHECKS ]] || : >"$MISSED_CHECKS"
     if IFS= read -r -t 0.05 -u "$answers" part; then
       line+=$part
       line=${line%$'\r'}
@@ -156,10 +160,11 @@ probe_replicas() {
     probes[$!]=${replica%/*}
   done
   while ((count < needed && ${#probes[@]} > 0 && silences < REJECT_AT_PROBE)); do
-    sleep_milliseconds $((silences == 0 ? 2 : PROBE_MILLISECONDS))
+    sleep_milliseconds "$PROBE_MILLISECONDS"
     is_silent=1
     for process in "${!probes[@]}"; do
-      if read -r _ _ state _ 2>/dev/null <"/proc/$process/stat"; then
+      # A timeout of `read` can leave SIGCHLD blocked in Bash 5.2, and a probe that has ended is then a zombie.
+      if read -r _ _ state _ 2>/dev/null <"/proc/$process/stat" && [[ $state != Z ]]; then
         [[ $state == S ]] || is_silent=0
       else
         if wait "$process"; then reached+="${probes[$process]} " count=$((count + 1)); fi
@@ -169,7 +174,7 @@ probe_replicas() {
     ((count >= needed || !is_silent || ++silences < PAUSE_AT_PROBE)) ||
       send "client pause $ISOLATION_PAUSE_MILLISECONDS write"
   done
-  ((${#probes[@]} == 0)) || kill "${!probes[@]}" 2>/dev/null
+  ((${#probes[@]} == 0)) || kill -KILL "${!probes[@]}" 2>/dev/null
 }
 
 # Leaves a full sync alone, which would have to start again.
@@ -248,7 +253,13 @@ watch() {
 
 exec 9>/run/brokers/watchdog.lock
 flock -n 9 || exit 0
+# Replaces a loop that has ended or hangs.
 for (( ; ; )); do
-  (watch)
-  sleep 1
+  : >"$MISSED_CHECKS"
+  watch &
+  while sleep 1 && kill -0 $! 2>/dev/null && (($(wc -l <"$MISSED_CHECKS") < MAX_MISSED_CHECKS)); do
+    echo >>"$MISSED_CHECKS"
+  done
+  kill -KILL $! 2>/dev/null
+  echo 'restarts its watchdog'
 done
