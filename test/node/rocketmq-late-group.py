@@ -50,7 +50,7 @@ second = start()
 print("step: stored from", ask(MIN_OFFSET)[0]["offset"])
 for name in "declared", "other":
     offset = ask(QUERY_OFFSET, consumerGroup=name)[0].get("offset", "the end")
-    _, popped = ask(POP, consumerGroup=name, maxMsgNums=32, invisibleTime=60_000, pollTime=0, initMode=1,
-        bornTime=int(time.time() + 60) * 1000)  # fmt: skip
+    popped = ask(POP, consumerGroup=name, maxMsgNums=32, invisibleTime=60_000, pollTime=0, initMode=1,
+        bornTime=int(time.time() + 60) * 1000)[1]  # fmt: skip
     print(f"step: {name} pulls from {offset}, and pops {popped.count(b'BODY')}")
 second.kill()
