@@ -174,7 +174,7 @@ probe_replicas() {
     ((count >= needed || !is_silent || ++silences < PAUSE_AT_PROBE)) ||
       send "client pause $ISOLATION_PAUSE_MILLISECONDS write"
   done
-  ((${#probes[@]} == 0)) || kill -KILL "${!probes[@]}" 2>/dev/null
+  ((${#probes[@]} == 0)) || { disown "${!probes[@]}"; kill -KILL "${!probes[@]}"; } 2>/dev/null
 }
 
 # Leaves a full sync alone, which would have to start again.
