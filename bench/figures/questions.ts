@@ -124,18 +124,6 @@ export const QUESTIONS: readonly Question[] = [
     what: 'Kafka: send with `acks=all`',
     part: 'Kafka',
     answer: 'our cluster',
-    beside: ['without flushing', 'without flushing'],
-  },
-  {
-    what: 'Kafka: wait for one send',
-    part: 'Kafka',
-    answer: 'one send',
-    beside: ['one send without flushing', 'without flushing'],
-  },
-  {
-    what: 'Kafka: send without flushing',
-    part: 'Kafka',
-    answer: 'without flushing',
     beside: ['the cluster by hand', 'on a manually built cluster'],
   },
   {
