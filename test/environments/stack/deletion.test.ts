@@ -45,7 +45,7 @@ it.each([
 });
 
 it.each([
-  [{}, {}, 28, 48],
+  [{}, {}, 28, 168],
   [{ keep: 3 }, { retentionHours: 12 }, 3, 12],
 ])('with %j and %j, hosts keep %i backups, and messages for %i hours', (backup, cluster, count, hours) => {
   const delivered = readDelivered({
