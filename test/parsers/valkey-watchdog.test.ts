@@ -18,3 +18,15 @@ it('replaces a loop that hangs', async () => {
     cat /log`);
   expect(log).toContain('restarts its watchdog');
 });
+
+it('goes on at once if the timeout of a read comes after the end of an answer', async () => {
+  const log = await output(`kill -KILL $(grep -lsx valkey-watchdog /proc/[0-9]*/comm | cut -d / -f 3) || true
+    ${SERVER}; mkdir -p /run/valkey /run/brokers; rm -f /run/brokers/watchdog.lock
+    (
+      read() { builtin read "$@" || return; [[ \${part:-} != repl_backlog_histlen:* ]] || return 142; }
+      export -f read
+      exec valkey-watchdog &>/log
+    ) &
+    for tick in 1 2 3; do timeout 20 bash -c '${AWAIT_TICK}'; done; echo ticks`);
+  expect(log).toMatch(/ticks$/);
+});

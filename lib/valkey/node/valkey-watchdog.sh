@@ -112,25 +112,27 @@ check_stall() {
 # query COMMAND...: sends the commands and INFO, and waits for the answers. Fails for an error.
 # Sets FIELDS, `acknowledged`, `syncing` for the other replicas, and `clients` for the lines of CLIENT LIST.
 query() {
-  local line='' part is_paused=0 deadline=$((SECONDS + RECONNECT_SECONDS))
+  local line='' part status is_paused=0 deadline=$((SECONDS + RECONNECT_SECONDS))
   acknowledged=() syncing=' ' clients=() min_slaves_good_slaves=''
   if has_passed "$OVERDUE_PERCENT" "$answered_at"; then pause_for_sentinels && is_paused=1; fi
   send "$@" 'info server persistence replication' || return
   for (( ; ; )); do
     [[ ! -s $MISSED_CHECKS ]] || : >"$MISSED_CHECKS"
-    if IFS= read -r -t 0.05 -u "$answers" part; then
+    # A `read` that has waited for a processor may report a timeout although it has taken a whole line.
+    if IFS= read -r -t 0.05 -u "$answers" part || { status=$? && [[ $part == *$'\r' ]]; }; then
       line+=$part
       line=${line%$'\r'}
       case $line in
         "$LAST_FIELD":*) return 0 ;;
         [A-Z]*) return 1 ;;
+        '') ;;
         id=*) clients+=("$line") ;;
         slave*) parse_replica "$line" ;;
         *) printf -v "${line%%:*}" %s "${line#*:}" ;;
       esac
       line=''
     else
-      (($? > 128 && SECONDS < deadline)) || return 1
+      ((status > 128 && SECONDS < deadline)) || return 1
       # The timeout may fall within a line.
       line+=$part
       ! has_passed "$OVERDUE_PERCENT" "$answered_at" || ((is_paused++)) || pause_for_sentinels
