@@ -30,7 +30,7 @@ export const VALKEY: Product<ValkeyVersion> = {
         'Valkey takes no writes without a majority of its hosts: returning sentinels could overwrite them. ' +
         'Bring back or replace the other machines, and deploy.',
     },
-    warnings: bashProgram('valkey-warnings'),
+    warnings: [`${SCRIPTS_DIRECTORY}/valkey-warnings`],
   }),
   backup: () => ({
     file: 'dump.rdb',

@@ -177,6 +177,7 @@ function withHandOver(server: ServiceSpec, group: ValkeyGroup): ServiceSpec {
       ...['valkey-aof', 'valkey-watchdog', 'valkey-fate', 'valkey-offsets', 'valkey-discarded'].map(
         optionalScript,
       ),
+      optionalScript('valkey-warnings'),
     ],
     reports: [{ command: REPORT_DISCARDED, everySeconds: 10 }],
     operations: {

@@ -5,10 +5,14 @@ const MEMORY_LINES =
   made()
     .file('server', 'valkey.conf')
     .match(/^(?:maxmemory|client-|save ).*/gm) ?? [];
-const { output } = useValkeyContainer('buffers', ['valkey-node', 'valkey-warnings', 'valkey-takes-writes'], {
-  '/etc/valkey/limits': made().file('server', 'limits'),
-  '/etc/server.conf': [LOGIN, 'enable-debug-command yes', ...MEMORY_LINES].join('\n'),
-});
+const { output } = useValkeyContainer(
+  'buffers',
+  ['valkey-node', 'valkey-warnings', 'valkey-discarded', 'valkey-takes-writes'],
+  {
+    '/etc/valkey/limits': made().file('server', 'limits'),
+    '/etc/server.conf': [LOGIN, 'enable-debug-command yes', ...MEMORY_LINES].join('\n'),
+  },
+);
 const WRITES = 'valkey-cli -r 20 set written 1 | grep -c OK || true';
 const UNLIMITED = "valkey-cli config set maxmemory-clients 0 client-output-buffer-limit 'normal 0 0 0'";
 

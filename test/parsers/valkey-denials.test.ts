@@ -2,7 +2,7 @@ import { METRICS_USER, rulesOf } from '../../lib/valkey/user';
 import { LOGIN, SERVER, useValkeyContainer } from './valkey-container';
 
 const RULES = rulesOf('test', 'app', { keys: ['orders:*'] }).server.join(' ');
-const { output } = useValkeyContainer('denials', ['valkey-warnings'], {
+const { output } = useValkeyContainer('denials', ['valkey-warnings', 'valkey-discarded'], {
   '/etc/server.conf': [LOGIN, `user app on nopass ${RULES}`, `user ${METRICS_USER} on nopass`].join('\n'),
 });
 

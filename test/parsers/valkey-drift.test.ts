@@ -13,6 +13,7 @@ const SCRIPTS = [
   'aof',
   'disk',
   'warnings',
+  'discarded',
 ].map((name) => `valkey-${name}`);
 const { output } = useValkeyContainer('drift', SCRIPTS, {
   '/etc/valkey/limits': '16777216 16 yes\n',

@@ -97,7 +97,6 @@ warn_of_denials() {
     }'
 }
 
-# Hosts of earlier releases do not have it.
-[[ ! -x /opt/brokers/bin/valkey-discarded ]] || /opt/brokers/bin/valkey-discarded warn
+/opt/brokers/bin/valkey-discarded warn
 warn_of_buffers
 warn_of_denials
