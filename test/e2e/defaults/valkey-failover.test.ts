@@ -53,7 +53,8 @@ async function awaitPromotion(primary: string): Promise<void> {
   );
   const deadline = performance.now() + 60_000;
   while (performance.now() < deadline) {
-    const roles = await Promise.all(others.map((host) => ask({ ...pair, host }, 'ROLE')));
+    // A promotion closes the connections of all clients.
+    const roles = await Promise.all(others.map((host) => ask({ ...pair, host }, 'ROLE').catch(() => [])));
     if (roles.some((role) => (role as unknown[])[0] === 'master')) return;
     await sleep(20);
   }
