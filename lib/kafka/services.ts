@@ -140,7 +140,9 @@ export function withDeclarations(
       ...broker.scripts,
       ...['kafka-group', 'kafka-broker'].map(nodeScript),
       ...['kafka-replicas', 'kafka-settings', 'kafka-lost-by-restart', 'kafka-migrate'].map(pythonScript),
-      ...['kafka_placement', 'kafka_move_record', 'kafka_moves', 'kafka_expiry'].map(pythonModule),
+      ...['kafka_placement', 'kafka_move_record', 'kafka_moves', 'kafka_expiry', 'expiry_lines'].map(
+        pythonModule,
+      ),
       ...listDeclarationScripts(),
       { name: END_WAIT, text: sourceOf(END_WAIT), isOptional: true },
     ],

@@ -11,7 +11,12 @@ import { RocketMqService } from './services';
 const SETTINGS = `${SCRIPTS_DIRECTORY}/rocketmq-settings`;
 const KEPT = `${SCRIPTS_DIRECTORY}/rocketmq-kept`;
 /** The modules that compare a broker's retention with the code. */
-export const RETENTION_MODULES = ['drift_lines', 'rocketmq_retention', 'rocketmq_retention_drift'];
+export const RETENTION_MODULES = [
+  'drift_lines',
+  'expiry_lines',
+  'rocketmq_retention',
+  'rocketmq_retention_drift',
+];
 /** The modules that read and change a broker's users, and the record of managed objects among them. */
 export const USER_MODULES = [
   'deployed_users',

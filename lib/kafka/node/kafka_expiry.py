@@ -10,16 +10,14 @@ from typing import NamedTuple
 import kafka_cluster as cluster
 import kafka_offsets
 from drift_lines import replace_control_characters
+from expiry_lines import NEAR, describe_first, describe_losses
 from kafka_logs import BATCH_HEAD
 from kafka_offsets import ANY_ERROR, CONSUMER, EARLIEST, LATEST, NO_EPOCH, Key, is_resumable, offsets
 from kafka_protocol import VERSIONS, Connection, NoAnswer
 from kafka_retention import POLICY, extent_of, words_of
 
 VERSIONS.update(Fetch=12)
-# A message is near its expiry once it has used this share of a retention limit.
-NEAR = 0.75
 CONTROL_BATCH, NO_SESSION = 0x20, -1
-MAX_LINES = 5
 
 
 class Retention(NamedTuple):
@@ -51,14 +49,9 @@ class Unread(NamedTuple):
     deleted: int
 
     def __str__(self) -> str:
-        name, parts = replace_control_characters(self.group), []
-        if self.deleted:
-            parts.append(f"{self.deleted:,} were deleted")
-        if self.expiring:
-            parts.append(f"{self.expiring:,} will be deleted soon")
         return (
-            f"consumer group {name} has not read messages of topic {self.topic}, "
-            f"which keeps {self.retention}: {', and '.join(parts)}. "
+            f"consumer group {replace_control_characters(self.group)} has not read messages of topic "
+            f"{self.topic}, which keeps {self.retention}: {describe_losses(self.deleted, self.expiring)}. "
             "Start or add consumers, raise the retention, or delete the group if it is unused."
         )
 
@@ -129,7 +122,4 @@ def find(broker: Connection) -> list[Unread]:
 
 
 def describe(broker: Connection) -> list[str]:
-    """Writes the warnings of `status`, beginning with the groups that can still save the most."""
-    found = sorted(find(broker), key=lambda each: -each.expiring)
-    more = [f"{len(found) - MAX_LINES} more consumer groups or topics have such messages."]
-    return [*map(str, found[:MAX_LINES]), *(more if found[MAX_LINES:] else [])]
+    return describe_first(find(broker), lambda each: each.expiring, str)

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import rocketmq_remoting as remoting
+from expiry_lines import NEAR, describe_first, describe_losses
 from rocketmq_remoting import CLUSTER, HOST, Trouble
 
 ALL_TOPICS, ALL_OFFSETS, ALL_GROUPS, OFFSET_AT_TIME = 21, 43, 201, 29
@@ -25,9 +26,6 @@ READERS = Path("/etc/rocketmq/readers.json")
 DEAD_LETTERS = "%DLQ%"
 # The servers' own groups, and broadcasting groups, in which each client has its own offsets.
 UNLISTED_GROUPS = re.compile("^CID_RMQ_SYS_|^CID_DefaultHeartBeatSyncerTopic|@broadcast$")
-# A message is near its expiry once it has used three quarters of the retention.
-NEAR_MINUTES_PER_HOUR = 15
-MAX_LINES = 5
 
 
 class Unread(NamedTuple):
@@ -65,7 +63,7 @@ def list_readers(broker: str) -> Iterator[tuple[str, str, dict[str, int]]]:
 
 def find(broker: str) -> Iterator[Unread]:
     hours = int(remoting.parse_settings(remoting.read_settings(broker))["fileReservedTime"])
-    near, now = hours * NEAR_MINUTES_PER_HOUR, time.time()
+    near, now = int(hours * 60 * (1 - NEAR)), time.time()
     read_bounds = functools.cache(lambda topic: remoting.read_bounds(broker, topic))
 
     @functools.cache
@@ -95,21 +93,22 @@ def describe_time(minutes: int) -> str:
     return f"in {minutes} minutes" if minutes < 120 else f"in {minutes // 60} hours"
 
 
+def count_expiring(parts: list[Unread]) -> int:
+    return sum(part.expiring for part in parts)
+
+
 def describe(parts: list[Unread]) -> str:
     """Describes what a group has left of a topic on all masters."""
     group, topic, hours, *_ = parts[0]
-    losses = []
-    if deleted := sum(part.deleted for part in parts):
-        losses.append(f"{deleted:,} were deleted")
-    if expiring := sum(part.expiring for part in parts):
-        minutes = min(part.find_minutes_left() for part in parts)
-        losses.append(f"{expiring:,} will be deleted soon, the first {describe_time(minutes)}")
+    losses = describe_losses(sum(part.deleted for part in parts), count_expiring(parts))
+    if count_expiring(parts):
+        losses += f", the first {describe_time(min(part.find_minutes_left() for part in parts))}"
     subject, advice = "has not read messages of", "Start or add consumers"
     if topic == DEAD_LETTERS + group:
         subject, advice = "has unread dead letters in", "Read that topic"
     return (
         f"consumer group {group} {subject} topic {topic}, which keeps {hours} hours: "
-        f"{', and '.join(losses)}. {advice}, raise retentionHours, or delete the group if it is unused."
+        f"{losses}. {advice}, raise retentionHours, or delete the group if it is unused."
     )
 
 
@@ -123,11 +122,8 @@ def warn() -> None:
         with contextlib.suppress(OSError, Trouble):
             for unread in find(remoting.master_of(group)):
                 found[unread.group, unread.topic].append(unread)
-    ranked = sorted(found.values(), key=lambda parts: -sum(part.expiring for part in parts))
-    for parts in ranked[:MAX_LINES]:
-        print(describe(parts))
-    if more := len(ranked[MAX_LINES:]):
-        print(f"{more} more consumer groups or topics have such messages.")
+    for line in describe_first(list(found.values()), count_expiring, describe):
+        print(line)
 
 
 def report() -> None:

@@ -29,7 +29,7 @@ readonly RECONNECT_SECONDS=30
 # Gets a line each second, which a working loop removes.
 readonly MISSED_CHECKS=/run/brokers/watchdog-missed MAX_MISSED_CHECKS=4
 readonly LAST_FIELD=repl_backlog_histlen
-FIELDS='process_id|role|master_(link_status|replid|repl_offset)|min_slaves_good_slaves'
+FIELDS='process_id|paused_timeout_milliseconds|role|master_(link_status|replid|repl_offset)|min_slaves_good_slaves'
 FIELDS+="|aof_(rewrites|rewrite_in_progress|base_size|current_size|buffer_length)|$LAST_FIELD"
 
 # The offset that each online replica has acknowledged, by ADDRESS/PORT, now and at the previous tick.
@@ -115,7 +115,7 @@ query() {
   local line='' part status is_paused=0 deadline=$((SECONDS + RECONNECT_SECONDS))
   acknowledged=() syncing=' ' clients=() min_slaves_good_slaves=''
   if has_passed "$OVERDUE_PERCENT" "$answered_at"; then pause_for_sentinels && is_paused=1; fi
-  send "$@" 'info server persistence replication' || return
+  send "$@" 'info server clients persistence replication' || return
   for (( ; ; )); do
     [[ ! -s $MISSED_CHECKS ]] || : >"$MISSED_CHECKS"
     # A `read` that has waited for a processor may report a timeout although it has taken a whole line.
@@ -187,6 +187,8 @@ disconnect_unreached() {
     [[ $client =~ ^id=([0-9]+)\ addr=([^ ]*): && $spared != *" ${BASH_REMATCH[2]} "* ]] || continue
     send "client kill id ${BASH_REMATCH[1]}"
   done
+  # The held writes get their error now. A longer pause is that of a hand-over.
+  ((paused_timeout_milliseconds > ISOLATION_PAUSE_MILLISECONDS)) || send 'client unpause'
   echo 'rejects writes, because the hosts of its replicas do not answer'
 }
 

@@ -120,8 +120,7 @@ it('refuses writes within half a second of an isolation, and reports the discard
   );
   const [first = NaN, last = NaN] = [lost[0], lost.at(-1)];
   console.log(`acknowledged for ${last - first} ms, refused after ${Math.min(...refused) - first} ms`);
-  expect(last - first).toBeLessThan(500);
-  expect(refused).not.toEqual([]);
+  expect(Math.max(last, Math.min(...refused)) - first).toBeLessThan(500);
   expect(reported).toBeGreaterThanOrEqual(lost.length);
   expect(reported).toBeLessThan(lost.length + MAX_WRITES_PER_SECOND / 2);
 });
