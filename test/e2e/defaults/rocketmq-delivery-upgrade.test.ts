@@ -29,7 +29,7 @@ const cluster = new DeliveryCluster({
   subnet: '172.31.172.0/24',
   layout: { hosts: 2, replication: 'async' },
   topics: { steps: { type: 'FIFO' }, labels: { type: 'FIFO' }, orders: {} },
-  readers: { shipping: ['steps'], printing: ['labels'], late: ['orders'] },
+  readers: { shipping: ['steps'], printing: ['labels'], billing: ['orders'], late: ['orders'] },
 });
 let earlier: EarlierVersion;
 let sentSteps = 0;
@@ -66,6 +66,9 @@ beforeAll(async () => {
     takeSteps(() => sentSteps < 5 * PARCELS),
   );
   await cluster.send('orders', ORDERS);
+  // Outlasts the redelivery of a message whose acknowledgement comes late.
+  const billed = await cluster.receive('orders', 'billing', () => false, { seconds: 40 });
+  expect(new Set(billed)).toEqual(new Set(ORDERS));
   await cluster.send('labels', ['label 0']);
   await cluster.leaveUnacknowledged('labels', 'printing');
   cluster.useCurrentRelease();
@@ -123,6 +126,10 @@ it('converts the topic under traffic, also if that deploy is killed, and keeps t
   await cluster.succeeds('status');
 });
 
+it('repeats nothing for a group that had read everything', async () => {
+  expect(await cluster.receive('orders', 'billing', () => false, { seconds: 15 })).toEqual([]);
+});
+
 it('drops the offsets of a deleted group on the slave too', async () => {
   const master = await findMaster();
   await request(master, PUT_GROUP, {}, JSON.stringify({ groupName: 'own' }));
@@ -136,4 +143,5 @@ it('drops the offsets of a deleted group on the slave too', async () => {
 it('delivers everything to a late group from a slave that stands in for its master', async () => {
   await must('docker', 'kill', await findMaster());
   expect(await cluster.findMissing('orders', 'late', ORDERS, 150)).toEqual([]);
+  expect(await cluster.receive('orders', 'billing', () => false, { seconds: 15 })).toEqual([]);
 });
