@@ -1,7 +1,6 @@
 import { HostAlias } from '../core/model/hosts/host';
 import { MetricsEndpoint, Panel, PanelQuery, ProductMetrics, Series } from '../core/model/product/metrics';
 import { memoryShare, primaries, valkeyAlerts } from './alerts';
-import { Directive, numberIn } from './config/directives';
 import { EXPORTER_PORTS } from './ports';
 import { VALKEY } from './product';
 
@@ -18,7 +17,7 @@ const KEPT = {
 };
 
 /** Declares the metrics, alerts and panels of a replication. */
-export function valkeyMetrics(hosts: readonly HostAlias[], directives: readonly Directive[]): ProductMetrics {
+export function valkeyMetrics(hosts: readonly HostAlias[], minReplicas: number): ProductMetrics {
   const endpoints = (['server', 'sentinel'] as const).flatMap((service) =>
     hosts.map((host): MetricsEndpoint => ({
       name: service,
@@ -31,7 +30,7 @@ export function valkeyMetrics(hosts: readonly HostAlias[], directives: readonly 
   return {
     product: VALKEY.kind,
     endpoints,
-    alerts: (series) => valkeyAlerts(series, numberIn(directives, 'min-replicas-to-write') ?? 1),
+    alerts: (series) => valkeyAlerts(series, minReplicas),
     panels,
   };
 }

@@ -55,9 +55,7 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
    * Number of hosts, 3 to 9. Each runs a server and a sentinel. A failover needs a majority of the sentinels.
    *
    * A change restarts only the sentinels. A primary on a removed host hands over first. If a growth is
-   * interrupted, deploy either number again. With more than three hosts, `WAIT 1` also confirms the lost
-   * writes of a primary that is isolated together with a replica, unless `min-replicas-to-write` in
-   * `settings` is half of the hosts, rounded down.
+   * interrupted, deploy either number again.
    *
    * One host of three takes no writes, even after `recover`: returning sentinels would be a majority, and
    * could overwrite those writes.
@@ -122,8 +120,9 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
    * - `maxmemory-clients 20%`, and `client-output-buffer-limit normal`: a client that stops reading is
    *   disconnected. Your own `maxmemory-clients` replaces both.
    * - `maxmemory-policy noeviction`: a full server rejects writes instead of dropping keys.
-   * - `min-replicas-to-write 1`, `min-replicas-max-lag 2`: a primary rejects writes within half a second if
-   *   it reaches no replica's host, and within 4 s if no replica answers.
+   * - `min-replicas-to-write`: 1 with three or four hosts, and one more for each two more hosts. A primary
+   *   rejects writes within half a second if it is isolated from a majority of the hosts.
+   * - `min-replicas-max-lag 2`: it rejects them within 4 s if their servers do not answer.
    * - `repl-diskless-sync-delay 0`: a new primary accepts no writes until a replica has its data.
    * - `save ""`: the append-only file replaces snapshots.
    *

@@ -27,7 +27,7 @@ import { assertProbeHolds, primaryCheck, PROBE_RULES } from './probe';
 import { VALKEY } from './product';
 import { ValkeyReplicationProps } from './replication-props';
 import { APPLY_DECLARATIONS_SCRIPT, NODE, ValkeyGroup, valkeyService } from './services';
-import { ReplicationSettings, settingsOf } from './settings';
+import { minReplicasOf, ReplicationSettings, settingsOf } from './settings';
 import {
   Account,
   accountOf,
@@ -205,7 +205,7 @@ export class ValkeyReplication
   }
 
   protected override productMetrics(): ProductMetrics {
-    return valkeyMetrics(this.nodes, this.#settings.directives);
+    return valkeyMetrics(this.nodes, minReplicasOf(this.#settings));
   }
 
   /** Describes the hosts, each with its sentinel and its server. */

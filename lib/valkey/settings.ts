@@ -38,13 +38,24 @@ export function settingsOf(
   return { ...common, hosts, tls, memoryMiB, downAfterMilliseconds, directives };
 }
 
+/**
+ * Returns `min-replicas-to-write`. By default, the hosts that a writable primary does not reach are no
+ * majority, so they cannot replace it.
+ */
+export function minReplicasOf({
+  hosts,
+  directives,
+}: Pick<ReplicationSettings, 'hosts' | 'directives'>): number {
+  return numberIn(directives, 'min-replicas-to-write') ?? Math.floor((hosts - 1) / 2);
+}
+
 function directivesOf(
   problems: Problems,
   props: ValkeyReplicationProps,
   hosts: number,
 ): readonly Directive[] {
   const directives = givenDirectives(problems, props);
-  const needed = numberIn(directives, 'min-replicas-to-write') ?? 1;
+  const needed = minReplicasOf({ hosts, directives });
   if (needed > hosts - 2) {
     problems.add(
       `min-replicas-to-write must leave one of ${hosts - 1} replicas to spare, or any restart stops all writes, got ${needed}: lower it, or add hosts`,

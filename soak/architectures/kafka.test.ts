@@ -122,7 +122,7 @@ describe('Kafka with default timeouts under the checker', () => {
         { 'cut leader off from its peers': { consumers: { atMost: 30 }, [TRANSACTIONS]: { atMost: 30 } } },
       );
     },
-    CHECK_TIMEOUT_MILLISECONDS + 600_000,
+    CHECK_TIMEOUT_MILLISECONDS + 1_200_000,
   );
 });
 

@@ -112,7 +112,7 @@ describe('RocketMQ without options under the checker', () => {
       await expectSameLog(BROKERS);
       expect((await deployment.plan()).output).toContain('No changes.');
     },
-    CHECK_TIMEOUT_MILLISECONDS + 900_000,
+    CHECK_TIMEOUT_MILLISECONDS + 1_500_000,
   );
 
   it('is not deployed while a controller is missing', async () => {

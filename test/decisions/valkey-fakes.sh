@@ -62,6 +62,7 @@ answer_as_test_server() {
   [[ $1 != 'config get appendfsync '* ]] || tr ' ' '\n' <<<"${declared_durability:-}"
   [[ $1 != *' replica-announced' ]] || printf '%s\n' maxmemory 100 maxmemory-policy allkeys-lru
   [[ $1 != 'config get maxmemory' ]] || printf '%s\n' maxmemory 100
+  [[ $1 != 'config get min-replicas-to-write' ]] || printf '%s\n' min-replicas-to-write 2
   [[ $1 != 'config get maxmemory-policy' ]] || printf '%s\n' maxmemory-policy allkeys-lru
 }
 

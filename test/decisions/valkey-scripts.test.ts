@@ -92,6 +92,24 @@ describeScript(nodeWith([], HEALTHY), 'valkey-node leave', [
   ['or without a majority of sentinels', { args: 'host-c', live_sentinels: 'a' }, 3, '', 'no majority'],
 ]);
 
+const FIVE_HOSTS = {
+  ...HEALTHY,
+  a: primaryOf('b', 'c', 'd', 'e'),
+  min_replicas: 2,
+  '/etc/valkey/members': 'host-a a\nhost-b b\nhost-c c\nhost-d d\nhost-e e\n',
+};
+
+describeScript(nodeWith([], FIVE_HOSTS), 'valkey-node leave', [
+  [
+    'three hosts need one replica',
+    { args: 'host-e host-d', a: primaryOf('b') },
+    0,
+    'a: min-replicas-to-write 1, b: min-replicas-to-write 1, c: min-replicas-to-write 1',
+  ],
+  ['four can keep two', { args: 'host-e', a: primaryOf('b', 'c') }, 0, ''],
+  ['a refusal lowers nothing', { args: 'host-e host-d', a: primaryOf('d', 'e') }, 3, '', 'writes would stop'],
+]);
+
 const [PAUSE, RESUME] = ['a: client pause 45000 write', 'a: client unpause'];
 
 describeScript(nodeWith(['hand-over'], { ...HEALTHY, rounds: 1 }), 'valkey-hand-over a', [
@@ -99,7 +117,7 @@ describeScript(nodeWith(['hand-over'], { ...HEALTHY, rounds: 1 }), 'valkey-hand-
     'pauses writes until it is a replica',
     { promotes: 'b' },
     0,
-    `${PAUSE}, failover, a: replicaof b 6379, ${RESUME}`,
+    `${PAUSE}, failover, c: replicaof b 6379, a: replicaof b 6379, ${RESUME}`,
   ],
   ['needs a replica', { a: primaryOf() }, 1, '', 'no replica follows'],
   ['needs all replicas in sync', { c: replicaOf('a', 'up', 0) }, 1, '', 'all replicas in sync'],
@@ -113,7 +131,7 @@ describeScript(nodeWith(['hand-over'], { ...HEALTHY, rounds: 1 }), 'valkey-hand-
     'needs no sentinel on its own host',
     { promotes: 'b', live_sentinels: 'bc' },
     0,
-    `${PAUSE}, failover, a: replicaof b 6379`,
+    `${PAUSE}, failover, c: replicaof b 6379, a: replicaof b 6379`,
   ],
   ['pauses nothing if the other sentinels stop too', { live_sentinels: 'a' }, 1, '', 'no other sentinel'],
   ['or if they name another primary', { named_primary: 'b' }, 1, '', 'no other sentinel'],
@@ -212,6 +230,10 @@ describeScript(nodeWith(['declared']), 'valkey-declared repair', [
   ['fails without the declared users', { ...using(1), times_out: 'trial acl list' }, 1, ''],
 ]);
 
+const NEEDS_TWO = {
+  [APPLIED]: confWith(100),
+  '/etc/valkey/valkey.conf': `${confWith(100)}min-replicas-to-write 2\n`,
+};
 const REJECTED = { '/etc/valkey/tls.pem': 'pem', times_out: 'tls-cert-file' };
 
 describeScript(nodeWith(['declared'], using(101)), 'valkey-declared reload', [
@@ -222,6 +244,9 @@ describeScript(nodeWith(['declared'], using(101)), 'valkey-declared reload', [
     0,
     'a: maxmemory-policy allkeys-lru',
   ],
+  ['needs more replicas only once the primary has them', { ...NEEDS_TWO, a: primaryOf('b', 'c') }, 0, ''],
+  ['and one to spare', { ...NEEDS_TWO, a: primaryOf('b', 'c', 'd') }, 0, 'a: min-replicas-to-write 2'],
+  ['needs fewer at once', { ...NEEDS_TWO, a: primaryOf(), min_replicas: 3 }, 0, 'a: min-replicas-to-write 2'],
   ['checks a lower limit again', LOWERED, 1, '', 'raise maxmemory'],
   ['fails for a rejected new certificate', REJECTED, 1, '', 'rejects its certificate'],
   ['not for the one in use', { ...REJECTED, '/run/valkey/tls.pem': 'pem' }, 0, ''],

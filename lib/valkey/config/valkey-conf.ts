@@ -1,5 +1,5 @@
 import { HostAlias } from '../../core/model/hosts/host';
-import { ReplicationSettings } from '../settings';
+import { minReplicasOf, ReplicationSettings } from '../settings';
 import { INNER_USER } from '../user';
 import { commonLines, INNER_PLACEHOLDER } from './common-lines';
 import { dataMiBOf, renderClientLimits, renderReplicaLimit } from './limits';
@@ -27,7 +27,7 @@ export function renderValkeyConf(settings: ReplicationSettings, host: HostAlias)
     save: '""',
     maxmemory: `${dataMiBOf(settings)}mb`,
     'maxmemory-policy': 'noeviction',
-    'min-replicas-to-write': '1',
+    'min-replicas-to-write': String(minReplicasOf(settings)),
     // Replicas report once a second.
     'min-replicas-max-lag': '2',
     // A new primary takes no write until a replica has its data.

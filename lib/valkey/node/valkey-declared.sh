@@ -96,6 +96,14 @@ set_declared() {
   [[ -z $names ]] || own config set "${pairs[@]}" >/dev/null || fail "the server rejects ${*}: see its log"
 }
 
+# Succeeds if a higher min-replicas-to-write has to wait for new hosts. `joined` applies it.
+awaits_replicas() {
+  local needed
+  needed=$(read_setting min-replicas-to-write "$CONF")
+  ((${needed:-0} > $(get_setting 127.0.0.1 min-replicas-to-write) + 0 &&
+    needed >= $(followers "$(ask "$(elected)" "$SERVER" info replication)" | wc -l)))
+}
+
 # Leaves the server with the settings that it has, if it needs a restart for one.
 apply_settings() {
   local names
@@ -103,6 +111,7 @@ apply_settings() {
   [[ $names && -z $(restart_cause) ]] || return 0
   # shellcheck disable=SC2046,SC2086 # each name and each value is a word
   if [[ $ROLE == server ]]; then
+    ! awaits_replicas || names=${names/min-replicas-to-write/}
     with_test_server set-declared $names
   else
     own sentinel set "$PRIMARY_NAME" $(awk -v names="^($OF_SENTINEL)\$" '$2 ~ names { print $2, $4 }' "$CONF") \

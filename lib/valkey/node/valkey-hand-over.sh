@@ -121,6 +121,10 @@ fail_over
 await 'the sentinel has promoted no replica' "$STEP_SECONDS" promoted
 # Nothing is discarded, and this server may be stopped before its watchdog has seen that.
 [[ $previous != "$ADDRESS" ]] || rm -rf "$OFFSETS" || true
+# The sentinel would move them one by one, and the successor may need several before it takes writes.
+for address in $replicas; do
+  [[ $address == "$successor" ]] || ask "$address" "$SERVER" replicaof "$successor" "$SERVER" >/dev/null || true
+done
 ask "$previous" "$SERVER" replicaof "$successor" "$SERVER" >/dev/null || fail "$(name_of "$previous") does not become a replica"
 for type in normal pubsub; do ask "$previous" "$SERVER" client kill type "$type" >/dev/null || true; done
 trap - EXIT

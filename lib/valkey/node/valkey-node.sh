@@ -135,10 +135,12 @@ ready() {
 }
 
 # Succeeds if the primary at $1 would keep enough replicas without the hosts in $without. Otherwise exits with $2.
+# It needs at most $3.
 assert_writable() {
   local info needed address left=0
   info=$(ask "$1" "$SERVER" info replication) || fail "the primary $(name_of "$1") does not answer" "$2"
   needed=$(get_setting "$1" min-replicas-to-write) || fail "the primary $(name_of "$1") does not answer" "$2"
+  ((needed <= ${3:-needed})) || needed=$3
   # One of the replicas becomes the primary.
   counts "$1" || needed=$((needed + 1))
   for address in $(followers "$info" | cut -d ' ' -f 1); do ! counts "$address" || left=$((left + 1)); done
@@ -197,16 +199,23 @@ stopping() {
 
 # Moves the primary to a host that stays. The sentinels forget the others in the roll-out that follows.
 leave() {
-  local host primary address info replicas
+  local host primary address info replicas most
   for host in "$@"; do without+="$(address_of "$host") "; done
+  # The code allows no higher min-replicas-to-write for the hosts that stay.
+  most=$(($(addresses | wc -l) - $(wc -w <<<"$without") - 2))
+  most=$((most > 1 ? most : 1))
   primary=$(elected) || fail 'no majority of the sentinels answers' "$STAYS"
-  assert_writable "$primary" "$STAYS"
+  assert_writable "$primary" "$STAYS" "$most"
   info=$(ask "$primary" "$SERVER" info replication) || fail "the primary $(name_of "$primary") does not answer" "$STAYS"
   replicas=$(followers "$info" | cut -d ' ' -f 1)
   for address in $replicas; do
     counts "$primary" || ! counts "$address" || assert_successor_keeps "$primary" "$address" "$STAYS"
   done
   run_optional valkey-users share || exit "$STAYS"
+  for address in $(addresses); do
+    (($(get_setting "$address" min-replicas-to-write) + 0 <= most)) ||
+      ask "$address" "$SERVER" config set min-replicas-to-write "$most" >/dev/null
+  done
   for address in $without; do
     ask "$address" "$SERVER" config set replica-priority $((IN_SYNC * 10)) >/dev/null ||
       counts "$primary" || ! grep -qxF "$address" <<<"$replicas" ||

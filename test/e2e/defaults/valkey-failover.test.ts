@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, must, run } from '../../../scripts/command';
 import { begin, end, Fault } from '../checker/fault';
 import { pause } from '../checker/host-faults';
-import { addressOf, cutOff } from '../checker/network-cut';
+import { addressOf, cut, cutOff } from '../checker/network-cut';
 import { CheckedValkey, serverOn, stallProcess } from '../valkey/checked';
 import { DefaultReplication } from '../valkey/default-replication';
 import { ask, Login } from '../valkey/replication';
@@ -167,4 +167,36 @@ it('reports the writes that only the file of a killed primary has', async () => 
   expect(lost).not.toEqual([]);
   expect(reported).toBeGreaterThanOrEqual(lost.length);
   console.log(await cluster.succeeds('status'));
+});
+
+describe('with five hosts', () => {
+  const resize = (hosts: number) => async (): Promise<void> => {
+    console.log(await cluster.outputOf({ hosts }));
+    valkey = await cluster.checked();
+  };
+
+  it('refuses no write while it grows', async () => {
+    expect(await underWrites(resize(5))).toMatchObject({ lost: [], refused: [] });
+  });
+
+  it('refuses writes on a primary that is isolated together with a replica', async () => {
+    const { lost, refused, reported } = await underWrites(async (primary) => {
+      const [replica = '', ...majority] = valkey.hosts.filter((host) => host !== primary);
+      const from = await Promise.all(majority.map((host) => addressOf(host)));
+      const partition = cut('cut', () => Promise.resolve({ hosts: [replica, primary], from }));
+      await during(partition, () => awaitPromotion(primary).then(() => sleep(3000)));
+    });
+    expect(refused).not.toEqual([]);
+    expect(lost.length).toBeLessThan(MAX_WRITES_PER_SECOND / 2);
+    expect(reported).toBeGreaterThanOrEqual(lost.length);
+  });
+
+  it('refuses no write in a switch-over, or while it shrinks', async () => {
+    const writers = new Writers(pair);
+    onTestFinished(() => writers.stop());
+    await cluster.succeeds('switch-over', cluster.name);
+    await resize(3)();
+    await writers.goOn();
+    expect(await writers.finish(pair)).toEqual({ lost: [], refused: [] });
+  });
 });

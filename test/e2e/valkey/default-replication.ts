@@ -48,7 +48,7 @@ export class DefaultReplication extends Deployment<ValkeyDefaultsSettings> {
   public async countDiscarded(): Promise<number> {
     const wait =
       'while [ -d /var/lib/valkey/offsets ] && ! /opt/brokers/bin/valkey-node leads; do sleep 0.2; done';
-    for (const host of [1, 2, 3])
+    for (let host = 1; host <= (this.settings.hosts ?? 3); host += 1)
       await must('docker', 'exec', `${this.name}-${host}-server`, 'timeout', '60', 'sh', '-c', wait);
     const { output } = await this.brokers('status');
     const reports = output
