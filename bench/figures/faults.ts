@@ -11,7 +11,7 @@ interface ProductRuns {
 }
 
 /** What release 0.7.0 lost in one round of the run `valkey`. That run may lose a fifth of it. */
-export const VALKEY_LOST_BY_0_7 = 383;
+export const VALKEY_LOST_BY_0_7 = 581;
 
 export const PRODUCTS: readonly ProductRuns[] = [
   {
@@ -31,7 +31,9 @@ export const PRODUCTS: readonly ProductRuns[] = [
   },
   {
     title: 'RocketMQ',
-    note: 'The publisher uses only one broker group. Normally, other groups take over.',
+    note:
+      'The publisher uses only one broker group. Normally, other groups take over. The twelve Java servers ' +
+      'overloaded the machine, which lengthens each wait.',
     runs: {
       rocketmq: 'Elected masters',
       'rocketmq-2m-2s': "Two hosts, `replication: 'async'`",
@@ -54,7 +56,7 @@ export const PRODUCTS: readonly ProductRuns[] = [
       'The waits include those of clients that ask the sentinels. Without `WAIT`, an isolated primary ' +
       'acknowledges writes that are then lost. In a stall its process wakes up during its failover, and in a ' +
       'freeze its whole container, which `valkey-wait` leaves out. With its own defaults, release 0.7.0 lost ' +
-      `${VALKEY_LOST_BY_0_7} writes in nine of these faults.`,
+      `${VALKEY_LOST_BY_0_7} writes in the faults of \`valkey\`.`,
     runs: {
       valkey: 'Writes without `WAIT`',
       'valkey-wait': '`WAIT 1`',

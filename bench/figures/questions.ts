@@ -95,6 +95,12 @@ export const QUESTIONS: readonly Question[] = [
     answer: 'through the proxies',
     beside: ['direct to the brokers', 'without proxies'],
   },
+  ...['one sender', '64 senders'].map((senders): Question => ({
+    what: `RocketMQ: send directly, with ${senders}`,
+    part: "RocketMQ's flush",
+    answer: `${senders}, flushed`,
+    beside: [`${senders}, ASYNC_FLUSH`, 'without flushing'],
+  })),
   {
     what: 'RocketMQ: `status` of three hosts',
     part: 'Status of each product',
@@ -124,6 +130,18 @@ export const QUESTIONS: readonly Question[] = [
     what: 'Kafka: send with `acks=all`',
     part: 'Kafka',
     answer: 'our cluster',
+    beside: ['without flushing', 'without flushing'],
+  },
+  {
+    what: 'Kafka: wait for one send',
+    part: 'Kafka',
+    answer: 'one send',
+    beside: ['one send without flushing', 'without flushing'],
+  },
+  {
+    what: 'Kafka: send without flushing',
+    part: 'Kafka',
+    answer: 'without flushing',
     beside: ['the cluster by hand', 'on a manually built cluster'],
   },
   {

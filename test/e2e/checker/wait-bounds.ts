@@ -44,7 +44,16 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   single: { any: 30, stoppedBy: 'cut off' },
   // A node that Mnesia does not let rejoin is restarted after 45 s.
   'ram-nodes': { any: 90, stoppedBy: 'cut RAM node off' },
-  rocketmq: { any: 160, faults: { 'kill master': 30, 'stop master': 8, 'lose disk of the master': 45 } },
+  rocketmq: {
+    any: 160,
+    faults: {
+      'kill master': 50,
+      'stop master': 8,
+      'lose disk of the master': 45,
+      'power cut': 400,
+      'restart all': 400,
+    },
+  },
   'rocketmq-2m-2s': { any: 130, faults: { 'kill master': 50, 'lose disk of the master': 45 } },
   'rocketmq-2m-2s-sync': { any: 160, faults: { 'kill master': 50, 'lose disk of the master': 45 } },
   kafka: {
@@ -60,6 +69,7 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
       'lose disk of a leader': 24,
       'kill active controller': 6,
       'pause active controller': 6,
+      'power cut': 200,
     },
   },
   'kafka-fast': { any: 15, faults: { 'kill leader': 8, 'pause leader': 12, 'cut leader off': 12 } },

@@ -116,7 +116,12 @@ it('discards nothing and does not intervene in a rolling restart', async () => {
 
 it('refuses writes within half a second of an isolation, and reports the discarded ones', async () => {
   const { lost, refused, reported } = await underWrites((primary) =>
-    during(isolate(primary), () => awaitPromotion(primary).then(() => sleep(3000))),
+    during(isolate(primary), async () => {
+      // Polling for the promotion would delay the writers, which run in this process.
+      await sleep(1000);
+      await awaitPromotion(primary);
+      await sleep(3000);
+    }),
   );
   const [first = NaN, last = NaN] = [lost[0], lost.at(-1)];
   console.log(`acknowledged for ${last - first} ms, refused after ${Math.min(...refused) - first} ms`);
