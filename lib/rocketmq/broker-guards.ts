@@ -93,11 +93,11 @@ export function listClusterChecks(): readonly ScriptSpec[] {
 
 /**
  * Returns the check that stops a deploy whose defaults would fill the disks or memory of a running cluster.
- * @param layout has the memory of a broker only if `copies` has the default for controllers
+ * @param layout has the memory of a broker and the groups only if `copies` has the default for controllers
  */
 export function checkSpace(
   { retentionHours, isRetentionGiven }: ServerSettings,
-  layout: { readonly brokerMiB?: number; readonly hasOneMachine: boolean },
+  layout: { readonly brokerMiB?: number; readonly groups?: object; readonly hasOneMachine: boolean },
 ): Command {
   const defaults = { ...(!isRetentionGiven && { hours: retentionHours }), ...layout };
   return [`${SCRIPTS_DIRECTORY}/rocketmq-space`, JSON.stringify(defaults)];

@@ -5,7 +5,7 @@ from typing import Any
 
 from decision_table import Case
 from fake_node import Ends, Files, Json, Outcome
-from fake_rocketmq import FakeRocketMq, host_of
+from fake_rocketmq import FakeRocketMq, address_of, host_of
 
 COVERS = {"rocketmq-space": "*"}
 GIB, NOW = 1 << 30, 10_000_000
@@ -59,6 +59,7 @@ def check(defaults: Json, **state: Any) -> Callable[[], Outcome]:
 
 
 WEEK, COPY = {"hours": 168}, {"brokerMiB": 768}
+THREE_DECLARED = {"groups": {"a": {f"mq-{host}": address_of(host, "a") for host in (1, 2, 3)}}}
 TWO: Json = {"in_sync": [1, 2], "starting": [3]}
 FITS = Ends(0)
 
@@ -95,6 +96,11 @@ CASES: list[Case] = [
     (
         "unless the engine has no room",
         check(COPY | {"hasOneMachine": True}, use=0.8, **TWO),
+        add("copies: 2"),
+    ),
+    (
+        "also while the host's file lists two replicas",
+        check(COPY | THREE_DECLARED | {"hasOneMachine": True}, use=0.8, replicas=2, **TWO),
         add("copies: 2"),
     ),
     (

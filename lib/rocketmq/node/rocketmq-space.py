@@ -1,8 +1,8 @@
 #!/usr/bin/env -S python3 -B
 # rocketmq-space JSON
 # Exits 0 unless a default would fill the disks or the memory of a running cluster, and then prints the line
-# to add. JSON has `hours` if the code sets no retention, the `brokerMiB` of a new replica if it sets no
-# copies, and `hasOneMachine`. A broker that does not answer counts as having room.
+# to add. JSON has `hours` if the code sets no retention, the declared `groups` and the `brokerMiB` of a new
+# replica if it sets no copies, and `hasOneMachine`. A broker that does not answer counts as having room.
 import contextlib
 import json
 import re
@@ -17,6 +17,8 @@ import rocketmq_remoting as remoting
 from rocketmq_remoting import CLUSTER, Trouble
 
 DEFAULTS = json.loads(sys.argv[1])
+# The host's own file lists added replicas only after the roll-out.
+CLUSTER["groups"] |= DEFAULTS.get("groups", {})
 # A group that a full disk has stopped takes messages again at this share.
 MAX_USE = 0.85
 # Growth below this share of a disk is not what fills it.

@@ -24,7 +24,10 @@ it('upgrades under traffic, and keeps the backlog and the offsets', async () => 
     'kafka-consumer-groups --reset-offsets --execute --group billing --topic grown --to-latest',
   );
   await cluster.fill('grown', 25);
-  const client = kafkaClient(await cluster.login(), 'payments');
+  const login = await cluster.login();
+  // With the settings of 0.7.0, the reader would start at the end.
+  const printed = { ...login.printed, 'auto.offset.reset': 'earliest' };
+  const client = kafkaClient({ ...login, printed }, 'payments');
   onTestFinished(() => client.close());
   const traffic = await Traffic.start(client);
   await traffic.goesOn();
