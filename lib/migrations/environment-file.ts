@@ -76,8 +76,8 @@ const ARCHITECTURES: Readonly<Record<string, (old: Values) => Values>> = {
  * @param text valid YAML
  */
 export function convertEnvironmentFile(text: string): string | undefined {
-  const document: Document = parseDocument(text);
-  const old = mapOf(document.toJS());
+  const document: Document = parseDocument(text, { uniqueKeys: false });
+  const old = mapOf(document.toJS({ maxAliasCount: -1 }));
   const { architecture = 'quorum', sites, machines } = old;
   const [, translate] =
     Object.entries(ARCHITECTURES).find(([name]) => name === String(architecture).toLowerCase()) ?? [];

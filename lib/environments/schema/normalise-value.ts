@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { matchLetterCase } from '../../core/model/text/spelling';
+import { AmbiguousNumber } from './ambiguous-number';
 import { isRecord } from './values';
 
 type Schema = v.GenericSchema;
@@ -32,16 +33,17 @@ const DECIMAL = /^-?(0|[1-9]\d*)(\.\d+)?$/;
 
 /**
  * Rewrites values that can mean only one thing into the form that `schema` takes: a choice in another letter
- * case, and a number or boolean in quotes. Leaves all else for the schema to check. A number never becomes a
- * string, since YAML has read the version 4.10 as 4.1 by then.
+ * case, a number or boolean in quotes, a number in an unusual spelling, and a map or list whose entries are
+ * all commented out. Leaves all else for the schema to check.
  */
 export function normaliseValue(schema: Schema, value: unknown): unknown {
   const shape = schema as SchemaShape;
   switch (shape.type) {
     case 'optional':
     case 'exact_optional':
-    case 'nullable':
       return normaliseValue(shape.wrapped, value);
+    case 'nullable':
+      return value === null ? value : normaliseValue(shape.wrapped, value);
     case 'strict_object':
       return withMembers(value, (key) =>
         Object.hasOwn(shape.entries, key) ? shape.entries[key] : undefined,
@@ -51,8 +53,16 @@ export function normaliseValue(schema: Schema, value: unknown): unknown {
         ? MISPLACED_LIST
         : withMembers(value, () => shape.value);
     case 'array':
-      return Array.isArray(value) ? value.map((item) => normaliseValue(shape.item, item)) : value;
+      return Array.isArray(value)
+        ? value.map((item) => normaliseValue(shape.item, item))
+        : value === null
+          ? []
+          : value;
     case 'union':
+      // An empty `tls:` may mean `false` as well as a map without entries.
+      if (value === null) return value;
+      if (value instanceof AmbiguousNumber && shape.options.some(({ type }) => type === 'string'))
+        return value;
       return (
         [value, ...shape.options.map((option) => normaliseValue(option, value))].find((each) =>
           v.is(schema, each),
@@ -66,6 +76,7 @@ export function normaliseValue(schema: Schema, value: unknown): unknown {
       return option === undefined ? value : normaliseValue(option, value);
     }
     default:
+      if (value instanceof AmbiguousNumber && shape.type === 'number') return value.value;
       return typeof value === 'string' ? scalarOf(shape, value) : value;
   }
 }
@@ -86,7 +97,7 @@ function scalarOf(shape: SchemaShape, value: string): unknown {
 }
 
 function withMembers(value: unknown, schemaOf: (key: string) => Schema | undefined): unknown {
-  if (!isRecord(value)) return value;
+  if (!isRecord(value)) return value === null ? {} : value;
   const members = Object.entries(value).map(([key, member]) => {
     const schema = schemaOf(key);
     return [key, schema === undefined ? member : normaliseValue(schema, member)];

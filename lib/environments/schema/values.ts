@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { nearest } from '../../core/model/text/nearest';
 import { hasTemplate } from '../../core/terraform/names/identifiers';
+import { AmbiguousNumber } from './ambiguous-number';
 
 /** Lists the values of the setting `frontEnd`. */
 export const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived', 'none'] as const;
@@ -163,5 +164,10 @@ export function section<const Entries extends v.ObjectEntries>(
 }
 
 export function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    !Array.isArray(value) &&
+    !(value instanceof AmbiguousNumber)
+  );
 }

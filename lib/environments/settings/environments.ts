@@ -1,13 +1,15 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ValidationError } from '../../core/model/errors';
+import { LIMITS } from '../../core/model/input-limits';
+import { readTextFile } from '../../core/model/text/text-file';
 import { convertEnvironmentFile } from '../../migrations/environment-file';
 import { EnvironmentSettings } from '../schema/settings-schema';
+import { isRecord } from '../schema/values';
 import { overridesOf, strayVariables } from './environment-variables';
 import { describeLookalikes } from './lookalikes';
 import { parseSettings } from './settings';
 import { isOfSites, parseSitesSettings, siteNames, SitesSettings } from './site-settings';
-import { readText } from './text-file';
 import { readYaml } from './yaml-text';
 
 /** An environment, of one network or of several sites. */
@@ -46,10 +48,11 @@ export function readEnvironments(
         `an environment is named after its file: use lower-case letters, digits and hyphens${others}`,
       );
     }
-    const text = readText(path, source);
+    // A lone CR ends a line, as in YAML's specification.
+    const text = readTextFile(path, LIMITS.textFileBytes, source).replace(/\r(?!\n)/g, '\n');
     const lookalikes = describeLookalikes(text);
     const values = addCause(source, lookalikes, () => readYaml(source, text)) ?? {};
-    const converted = convertEnvironmentFile(text);
+    const converted = isRecord(values) && !('clusters' in values) ? convertEnvironmentFile(text) : undefined;
     if (converted !== undefined) {
       throw new ValidationError(
         source,

@@ -5,7 +5,7 @@ import { ClusterSettings } from '../schema/cluster-schema';
 import { EnvironmentSettings } from '../schema/settings-schema';
 import { expandTls } from '../schema/tls-schema';
 import { fetchedSecret } from '../stack/secrets';
-import { existingFile, readText } from './text-file';
+import { existingFile, readNamedFile } from './named-file';
 
 /** Lists a missing certificate, and the private keys that are neither in a file nor fetched by the nodes. */
 export function listTlsProblems(
@@ -41,8 +41,7 @@ export function readTls(
   if (tls === undefined) return undefined;
   const { certificate, key, authority, serverName, plain, betweenNodes } = tls;
   if (certificate === undefined) return omitUndefined({ serverName, plain });
-  const read = (setting: string, file: string): string =>
-    readText(existingFile(`${path}.${setting}`, file), file);
+  const read = (setting: string, file: string): string => readNamedFile(`${path}.${setting}`, file);
   const findKey = (setting: string, file: string | undefined, secret: string): Secret =>
     (file === undefined ? fetchedSecret(settings, `${secretPrefix}-${secret}`) : undefined) ??
     Secret.fromFile(existingFile(`${path}.${setting}`, file ?? ''));

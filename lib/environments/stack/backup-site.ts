@@ -3,7 +3,7 @@ import { Backup, BackupProps, BackupTarget } from '../../backup/index';
 import { omitUndefined } from '../../core/model/options/options';
 import { ServerGroup } from '../../core/server-group';
 import { TargetSettings } from '../schema/backup-schema';
-import { existingFile, readText } from '../settings/text-file';
+import { readNamedFile } from '../settings/named-file';
 import { Site } from './site';
 
 /**
@@ -33,8 +33,7 @@ function targetOf(site: Site, to: TargetSettings): BackupTarget {
   const { bucket, prefix, region } = to;
   if (to.kind === 'oss') return Backup.oss(bucket, omitUndefined({ prefix, region, endpoint: to.endpoint }));
   const { endpoint, bucketInHost, authority: file } = to;
-  const authority =
-    file === undefined ? undefined : readText(existingFile('backup.to.authority', file), file);
+  const authority = file === undefined ? undefined : readNamedFile('backup.to.authority', file);
   return Backup.s3({
     endpoint,
     bucket,

@@ -26,6 +26,7 @@ import { exchangeDefinition, ExchangeOptions } from './exchange';
 import { exchangeReferences } from './exchange-references';
 import { Parameters } from './parameters';
 import { needsPcre, patternMatches } from './pattern';
+import { assertPatternLengths } from './pattern-lengths';
 import { policyDefinition, PolicyOptions } from './policy';
 import { assertApplied, assertMirrorable } from './policy-match';
 import { queueDefinition, QueueOptions } from './queue';
@@ -241,7 +242,9 @@ export class DefinitionsBuilder implements Declarations {
   public hasPermissionOn(user: string, vhost: string, name: string): boolean {
     const permission = this.users.permission(user, vhost);
     if (permission === undefined) return false;
-    return [permission.configure, permission.write, permission.read].some(
+    const { declared, write, read } = permission;
+    if (write.has(name) || read.has(name)) return true;
+    return [declared.configure, declared.write, declared.read].some(
       (pattern) =>
         isUnresolved(pattern) || isUnresolved(name) || needsPcre(pattern) || patternMatches(pattern, name),
     );
@@ -287,7 +290,7 @@ export class DefinitionsBuilder implements Declarations {
     const all = '.*';
     const vhosts = withDefaultVhost([...this.vhosts.values()], this.options.extraLines);
     const topicPermissions = this.users.topicPermissionList();
-    return {
+    const document: DefinitionsDocument = {
       vhosts: withDefaultQueueType(vhosts, this),
       users: [
         {
@@ -317,6 +320,8 @@ export class DefinitionsBuilder implements Declarations {
       }),
       ...(topicPermissions.length === 0 ? {} : { topic_permissions: topicPermissions }),
     };
+    assertPatternLengths(document, this.version, (kind, name) => this.subject(kind, name));
+    return document;
   }
 
   /** Describes the brokers that declarations are checked against. */

@@ -1,7 +1,8 @@
 /** Works out how long a queue keeps messages, from its arguments and the policies that it follows. */
 import { DefinitionValue, DefinitionValues, PolicyDefinition } from '../config/definitions';
 import { RabbitMqVersion } from '../versions/version';
-import { declaredQueue, isUnsupported, Policies } from './policy-match';
+import { Policies } from './policy-index';
+import { declaredQueue, isUnsupported } from './policy-match';
 import { QueueType } from './vhost';
 
 /** The parts of a queue that determine how long its messages are kept. */

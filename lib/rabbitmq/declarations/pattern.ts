@@ -2,8 +2,10 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions } from '../../core/model/options/options';
 import { isUnresolved } from '../../core/model/options/unresolved';
 import { assertNoPlaceholder } from '../../core/model/secrets/secret';
+import { compactPattern } from '../../core/model/text/compact-pattern';
 import { exactPattern } from '../../core/model/text/regular-expression';
 import { OPTIONS } from '../options.generated';
+import { limitBacktracking } from './backtracking';
 import { assertEntityName, assertKnownText } from './entity-name';
 
 /**
@@ -11,7 +13,6 @@ import { assertEntityName, assertKnownText } from './entity-name';
  * KiB. A character takes up to nine bytes, and each repetition is a copy.
  */
 export const MAX_COMPILED_CHARACTERS = 7000;
-const MAX_LENGTH = 1000;
 /** RabbitMQ 4.3 rejects a longer pattern; see `rabbit_re` in rabbitmq-server. */
 export const MAX_PATTERN_BYTES = 1024;
 /** The one inline option that is read here: it makes PCRE ignore case. */
@@ -54,15 +55,16 @@ export function patternText(subject: ErrorSubject, what: string, pattern: NamePa
     assertEntityName(subject, `${what}.names`, name);
     assertKnownText(subject, `${what}.names`, name, 'its special characters must be escaped');
   }
-  const text = exactPattern(names);
-  if (text.length > MAX_LENGTH) {
-    throw new ValidationError(
-      subject,
-      `${what}.names must make a pattern of at most ${MAX_LENGTH} characters, got ${text.length}: write a regular expression`,
-    );
-  }
-  assertPattern(subject, what, text);
-  return text;
+  return patternOfNames(names);
+}
+
+/**
+ * Returns a pattern for exactly these names. It lists them if a broker takes that, and is compact otherwise.
+ * @param room the bytes that it may have
+ */
+export function patternOfNames(names: readonly string[], room = MAX_PATTERN_BYTES): string {
+  const listed = exactPattern(names);
+  return Buffer.byteLength(listed) <= room ? listed : compactPattern(names);
 }
 
 /**
@@ -89,7 +91,8 @@ export function assertPattern(subject: ErrorSubject, what: string, pattern: stri
 
 /** Returns why `pattern` is rejected. Returns undefined for an accepted pattern. */
 export function patternProblem(pattern: string): string | undefined {
-  if (pattern.length > MAX_LENGTH) return `it has more than ${MAX_LENGTH} characters`;
+  if (pattern.length > MAX_COMPILED_CHARACTERS)
+    return `it has more than ${MAX_COMPILED_CHARACTERS} characters`;
   if (/\p{Cc}|\p{Surrogate}/u.test(pattern))
     return 'it contains a control character or half a surrogate pair';
   const escape = firstUnsharedEscape(pattern);
@@ -127,8 +130,7 @@ export function patternMatches(pattern: string, name: string): boolean {
 
 /** Compiles a pattern once, to match many names. */
 export function matcherOf(pattern: string): (name: string) => boolean {
-  const expression = compile(caseSensitive(pattern), IGNORE_CASE.test(pattern) ? 'i' : '');
-  return (name) => expression.test(name);
+  return limitBacktracking(pattern, compile(caseSensitive(pattern), IGNORE_CASE.test(pattern) ? 'i' : ''));
 }
 
 function compile(pattern: string, flags = ''): RegExp {

@@ -1,12 +1,10 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { isUnresolved } from '../../core/model/options/unresolved';
-import { exactTexts, literalPrefix } from '../../core/model/text/regular-expression';
 import { PolicyDefinition, QueueDefinition } from '../config/definitions';
 import { patternWithout, wronglyMirrored } from '../mirroring';
 import { RabbitMqVersion } from '../versions/version';
 import { Declarations } from './declarations';
 import { findHiddenKeys, formatKeys } from './hidden-keys';
-import { matcherOf } from './pattern';
+import { Policies } from './policy-index';
 import { policyTargets } from './policy-keys';
 import { QueueType } from './vhost';
 
@@ -98,6 +96,7 @@ export function assertApplied(
 ): void {
   const policies = new Policies(declarations.policyList());
   for (const item of listPolicySubjects(declarations)) {
+    policies.assertFewCandidates(item, subjectOf);
     const [first, second] = policies
       .listMatchingPolicies(item)
       .filter((policy) => hasEffect(policy, item, version));
@@ -136,49 +135,6 @@ function assertRejects(
     `overflow reject-publish-dlx is for classic queues only, got the quorum queue "${name}", which would drop ` +
       'its oldest messages: use reject-publish, or a pattern without that queue',
   );
-}
-
-/** A policy with its position among all policies. */
-interface Candidate {
-  readonly policy: PolicyDefinition;
-  readonly place: number;
-  readonly matches: (name: string) => boolean;
-}
-
-/** Finds the policies of exchanges and queues. An index of name prefixes keeps the time linear. */
-export class Policies {
-  private readonly byPrefix = new Map<string, Candidate[]>();
-
-  public constructor(policies: readonly PolicyDefinition[]) {
-    policies.forEach((policy, place) => {
-      const { pattern } = policy;
-      if (isUnresolved(pattern)) return;
-      const names = exactTexts(pattern);
-      if (names === undefined)
-        this.add(literalPrefix(pattern), { policy, place, matches: matcherOf(pattern) });
-      for (const name of new Set(names))
-        this.add(name, { policy, place, matches: (other) => other === name });
-    });
-  }
-
-  /** Lists the matching policies, the winner first. Lists none if a priority is known only at apply. */
-  public listMatchingPolicies({ vhost, name, scopes }: PolicySubject): readonly PolicyDefinition[] {
-    if (isUnresolved(name)) return [];
-    const isFor = ({ policy, matches }: Candidate): boolean =>
-      policy.vhost === vhost && scopes.includes(policy['apply-to']) && matches(name);
-    const prefixes = Array.from({ length: name.length + 1 }, (_, length) => name.slice(0, length));
-    const found = prefixes.flatMap((prefix) => this.byPrefix.get(prefix)?.filter(isFor) ?? []);
-    if (found.some(({ policy }) => isUnresolved(policy.priority))) return [];
-    return found
-      .sort((a, b) => b.policy.priority - a.policy.priority || a.place - b.place)
-      .map(({ policy }) => policy);
-  }
-
-  private add(prefix: string, candidate: Candidate): void {
-    const known = this.byPrefix.get(prefix);
-    if (known === undefined) this.byPrefix.set(prefix, [candidate]);
-    else known.push(candidate);
-  }
 }
 
 /**

@@ -1,10 +1,9 @@
 import { ValidationError } from '../../core/model/errors';
 import { assertSecret, ISecret, NamedSecret } from '../../core/model/secrets/secret';
-import { exactPattern } from '../../core/model/text/regular-expression';
 import { PermissionDefinition, TopicPermissionDefinition, UserDefinition } from '../config/definitions';
 import { add, key } from './declared-items';
 import { assertKnownText } from './entity-name';
-import { MAX_COMPILED_CHARACTERS, needsPcre } from './pattern';
+import { MAX_PATTERN_BYTES, needsPcre, patternOfNames } from './pattern';
 import {
   UserOptions,
   assertUserName,
@@ -73,7 +72,7 @@ export class Users {
 
   /**
    * Adds one name to a permission of a declared user.
-   * @throws ValidationError for a name or pattern that is known only at apply, or for too many names
+   * @throws ValidationError for a name or pattern that is known only at apply
    */
   public grant(user: string, vhost: string, kind: Right, name: string): void {
     const subject = this.subjectOf(user);
@@ -90,16 +89,7 @@ export class Users {
       this.grant(user, vhost, kind, name);
       return;
     }
-    const declared = permission.declared[kind];
-    assertKnownText(subject, kind, declared, 'a grant is joined to it');
-    const { length } = addNamesToPattern(declared, new Set([...permission[kind], name]));
-    if (length > MAX_COMPILED_CHARACTERS) {
-      throw new ValidationError(
-        subject,
-        `grants must make a pattern of at most ${MAX_COMPILED_CHARACTERS} characters, got ${length}: ` +
-          `give permissions a regular expression for ${kind}`,
-      );
-    }
+    assertKnownText(subject, kind, permission.declared[kind], 'a grant is joined to it');
     permission[kind].add(name);
   }
 
@@ -112,10 +102,9 @@ export class Users {
     return this.users.get(user)?.password === undefined ? undefined : this.passwords.get(user);
   }
 
-  /** Returns the permission of a user in a vhost, with its grants. */
-  public permission(user: string, vhost: string): PermissionDefinition | undefined {
-    const permission = this.permissions.get(key(vhost, user));
-    return permission === undefined ? undefined : withGrants(permission);
+  /** Returns the permission of a user in a vhost, and its grants. */
+  public permission(user: string, vhost: string): Permission | undefined {
+    return this.permissions.get(key(vhost, user));
   }
 
   /** Lists the vhosts in which a user has permissions. */
@@ -192,8 +181,8 @@ function withGrants({ declared, write, read }: Permission): PermissionDefinition
 /** Adds names to a pattern. A broker reads an empty pattern as `^$`, but an empty alternative matches all. */
 function addNamesToPattern(pattern: string, names: ReadonlySet<string>): string {
   if (names.size === 0) return pattern;
-  const exact = exactPattern([...names].sort());
-  if (pattern === MATCH_NOTHING || pattern === '') return exact;
   // An inline option such as `(?i)` ends with its group.
-  return needsPcre(pattern) ? `(?:${pattern})|${exact}` : `${pattern}|${exact}`;
+  const alternative = needsPcre(pattern) ? `(?:${pattern})|` : `${pattern}|`;
+  const head = pattern === MATCH_NOTHING || pattern === '' ? '' : alternative;
+  return head + patternOfNames([...names].sort(), MAX_PATTERN_BYTES - Buffer.byteLength(head));
 }

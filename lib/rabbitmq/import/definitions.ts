@@ -1,9 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { ValidationError } from '../../core/model/errors';
+import { LIMITS } from '../../core/model/input-limits';
 import { kindOf, OBJECT, REQUIRED_TEXT } from '../../core/model/options/option-kinds';
 import { assertKind } from '../../core/model/options/options';
 import { isUnresolved } from '../../core/model/options/unresolved';
+import { readTextFile } from '../../core/model/text/text-file';
 import { JsonValue } from '../config/definitions';
 
 /** An object of a definitions file. */
@@ -25,13 +26,11 @@ export const SECTIONS = [
 
 export type Section = (typeof SECTIONS)[number];
 
-type Encoding = 'UTF-8' | 'UTF-16LE' | 'UTF-16BE';
-
 /** A definitions file, as `rabbitmqctl export_definitions` or the management UI writes it. */
 export class Definitions {
   /**
-   * Reads a file in UTF-8 or UTF-16, with or without a byte order mark. A file with passwords or hashes must
-   * stay at its path, since Terraform reads those at every plan, apply and destroy.
+   * Reads a file in UTF-8, of up to 50 MB. A file with passwords or hashes must stay at its path,
+   * since Terraform reads those at every plan, apply and destroy.
    * @param path absolute, or relative to the working directory
    * @throws ValidationError for a file that cannot be read, is not JSON or has no definitions
    */
@@ -43,13 +42,8 @@ export class Definitions {
         'path must be known at synth, got a Terraform expression: pass a literal string',
       );
     }
-    const bytes = read(path);
-    const encoding = encodingOf(bytes);
-    return new Definitions(
-      resolve(path),
-      encoding,
-      validateDefinitionsFile(path, parseJsonFile(path, decodeFile(path, bytes, encoding))),
-    );
+    const content = parseJsonFile(path, readTextFile(path, LIMITS.definitionsBytes));
+    return new Definitions(resolve(path), validateDefinitionsFile(path, content));
   }
 
   // Private to JavaScript, so that printing this object prints no secret.
@@ -58,8 +52,6 @@ export class Definitions {
   private constructor(
     /** Absolute path of the file. */
     public readonly path: string,
-    /** @internal */
-    public readonly encoding: Encoding,
     content: Entry,
   ) {
     this.#content = content;
@@ -98,45 +90,45 @@ export class Definitions {
   }
 }
 
-function read(path: string): Buffer {
-  try {
-    return readFileSync(path);
-  } catch (error) {
-    const { code = 'an error' } = error as NodeJS.ErrnoException;
-    throw new ValidationError(
-      'Definitions.fromFile',
-      `the file must be readable, got ${code} for ${resolve(path)}: write it with rabbitmqctl export_definitions`,
-    );
-  }
-}
-
-/** JSON begins with an ASCII character, so a zero byte indicates UTF-16 even without a byte order mark. */
-function encodingOf([first, second]: Buffer): Encoding {
-  if (first === 0xff || second === 0) return 'UTF-16LE';
-  return first === 0xfe || first === 0 ? 'UTF-16BE' : 'UTF-8';
-}
-
-function decodeFile(path: string, bytes: Buffer, encoding: Encoding): string {
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new ValidationError(path, 'the file must be in UTF-8 or UTF-16, got other bytes: save it as UTF-8');
-  }
-}
-
 /** Parses JSON. The parser's own message quotes the text, which may be a password. */
 function parseJsonFile(path: string, text: string): unknown {
+  assertRepresentable(path, text);
   try {
     return JSON.parse(text);
   } catch (error) {
     const position = /at position (\d+)/.exec(String(error))?.[1];
-    const where =
-      position === undefined ? '' : ` in line ${text.slice(0, Number(position)).split('\n').length}`;
+    const where = position === undefined ? '' : ` in line ${lineAt(text, Number(position))}`;
     throw new ValidationError(
       path,
       `the file must be JSON, got a syntax error${where}: export it again, with --format json`,
     );
   }
+}
+
+/** Rejects deep nesting, and whole numbers that JavaScript would round, such as a 64-bit id in a binding. */
+function assertRepresentable(path: string, text: string): void {
+  let depth = 0;
+  for (const { 0: token, index } of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{}]|\d[\d.eE+-]{15,}/g)) {
+    if (token === '[' || token === '{') depth += 1;
+    if (token === ']' || token === '}') depth -= 1;
+    if (depth > LIMITS.depth) {
+      throw new ValidationError(
+        path,
+        `objects and lists must be nested at most ${LIMITS.depth} deep, got more in line ${lineAt(text, index)}`,
+      );
+    }
+    if (/^\d+$/.test(token) && String(Number(token)) !== token) {
+      throw new ValidationError(
+        path,
+        `line ${lineAt(text, index)} has the number ${token}, which would be rounded to ${Number(token)}: ` +
+          'write a smaller number, or remove the object from the file and let its client declare it',
+      );
+    }
+  }
+}
+
+function lineAt(text: string, position: number): number {
+  return text.slice(0, position).split('\n').length;
 }
 
 function validateDefinitionsFile(path: string, content: unknown): Entry {

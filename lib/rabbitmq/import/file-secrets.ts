@@ -95,13 +95,12 @@ export class FileSecrets {
     const scope = new Construct(this.scope, `definitions-${number}`);
     const local = (id: string, expression: string): string =>
       `local.${new TerraformLocal(scope, id, `\${${expression}}`).friendlyUniqueId}`;
-    const { path, encoding } = this.definitions;
+    const { path } = this.definitions;
     const project = process.cwd();
     const quoted = Lazy.stringValue({
       produce: () => terraformLiteral(pathFromStack(TerraformStack.of(scope), project, path)),
     });
-    const text = `textdecodebase64(filebase64(${quoted}), "${encoding}")`;
-    const file = local('file', `sensitive(jsondecode(trimprefix(${text}, "\\ufeff")))`);
+    const file = local('file', `sensitive(jsondecode(trimprefix(file(${quoted}), "\\ufeff")))`);
     const users = local('users', `try({ for each in ${file}.users : each.name => each... }, {})`);
     const secrets = new TerraformLocal(scope, 'secrets', Lazy.anyValue({ produce: () => this.expressions }));
     this.made = { file, users, secrets };

@@ -58,15 +58,29 @@ export function samePlace(one: Place, other: Place): boolean {
   return sameBrokers(one, other);
 }
 
-/** Rejects a cycle. @throws ValidationError when shovels of this app lead back to the start of `route` */
-export function assertNoCycle(subject: ErrorSubject, route: Route, graph: LinkGraph): void {
-  const left = new Set(routesAround(graph));
+/**
+ * Indexes the routes of `graph`, and returns a function that rejects a cycle. That throws a ValidationError
+ * when shovels of this app lead back to the start of `route`.
+ */
+export function cycleCheckOf(graph: LinkGraph): (subject: ErrorSubject, route: Route) => void {
+  const bySource = Map.groupBy(routesAround(graph), ({ from }) => keyOf(from));
+  return (subject, route) => {
+    assertNoCycle(subject, route, bySource);
+  };
+}
+
+function keyOf({ vhost, name }: Place): string {
+  return JSON.stringify([vhost, name]);
+}
+
+function assertNoCycle(subject: ErrorSubject, route: Route, bySource: ReadonlyMap<string, Route[]>): void {
+  const seen = new Set<Route>();
   const ways: (readonly Place[])[] = [[route.from, route.to]];
   for (const way of ways) {
     const end = way.at(-1) ?? route.to;
-    for (const next of left) {
-      if (!samePlace(next.from, end)) continue;
-      left.delete(next);
+    for (const next of bySource.get(keyOf(end)) ?? []) {
+      if (seen.has(next) || !samePlace(next.from, end)) continue;
+      seen.add(next);
       const longer = [...way, next.to];
       if (!samePlace(next.to, route.from)) {
         ways.push(longer);

@@ -21,7 +21,7 @@ import {
   upstreamsOf,
 } from './federation';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
-import { LinkGraph, Route, Source } from './link-graph';
+import { cycleCheckOf, LinkGraph, Route, Source } from './link-graph';
 import { tlsFiles, tlsSecrets } from './link-tls';
 import {
   assertShovelDeclared,
@@ -130,7 +130,11 @@ export class ClusterLinks implements LinkGraph {
    */
   public render(): NodeAdditions {
     const { cluster } = this;
-    for (const shovel of this.allShovels()) assertShovelDeclared(cluster, shovel);
+    const assertNoCycle = cycleCheckOf(cluster.linkGraph);
+    for (const shovel of this.allShovels()) {
+      assertShovelDeclared(cluster, shovel);
+      assertNoCycle(shovel.subject, shovelRoute(cluster, shovel));
+    }
     for (const { subject, vhost } of [...this.upstreams.values(), ...this.sets.values()]) {
       if (cluster.declarations.hasVhost(vhost)) continue;
       throw new ValidationError(subject, `vhost "${vhost}" is not declared: call addVhost first`);

@@ -10,7 +10,7 @@ import { DEFAULT_VHOST } from '../declarations/vhost';
 import { assertCount } from '../numbers';
 import { OPTIONS } from '../options.generated';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
-import { assertNoCycle, Place, Route, samePlace } from './link-graph';
+import { Place, Route, samePlace } from './link-graph';
 
 /** A queue of one end of a shovel. */
 export interface ShovelQueue {
@@ -203,7 +203,7 @@ export function shovelRoute(own: ILinkedCluster, { source, destination }: Shovel
 /**
  * Checks a shovel once everything is declared.
  * @throws ValidationError for a queue or exchange that a cluster of this app does not declare
- * @throws ValidationError for queues between which messages get lost, or shovels that form a cycle
+ * @throws ValidationError for queues between which messages get lost
  */
 export function assertShovelDeclared(own: ILinkedCluster, shovel: Shovel): void {
   const { subject, source, destination } = shovel;
@@ -220,7 +220,6 @@ export function assertShovelDeclared(own: ILinkedCluster, shovel: Shovel): void 
     );
   }
   assertNothingDropped(shovel, own, from, queueOf(own, destination));
-  assertNoCycle(subject, shovelRoute(own, shovel), own.linkGraph);
 }
 
 /** Returns the runtime parameter. Source of the keys: the validators of a running 3.10.8 and 4.0.5. */

@@ -4,7 +4,8 @@ import { isUnresolved } from '../../core/model/options/unresolved';
 import { BindingDefinition, QueueDefinition } from '../config/definitions';
 import { key } from '../declarations/declared-items';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
-import { declaredQueue, Policies } from '../declarations/policy-match';
+import { Policies } from '../declarations/policy-index';
+import { declaredQueue } from '../declarations/policy-match';
 
 /** A number of messages in one queue. */
 export interface Threshold {

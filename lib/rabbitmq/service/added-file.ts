@@ -11,6 +11,7 @@ import {
 } from '../../core/model/secrets/secret';
 import { NOT_EMPTY } from '../../core/model/secrets/secret-form';
 import { secretNameOf } from '../../core/model/secrets/secret-name';
+import { withLineEnd } from '../../core/secret';
 import { OPTIONS } from '../options.generated';
 
 /** Files of a node, and the secrets that they contain. */
@@ -77,6 +78,8 @@ export function addedFile(subject: ErrorSubject, path: string, options: NodeFile
   if (text !== undefined) {
     assertNoPlaceholder(subject, text);
     if (text.includes('\0')) reject('must be text, got a zero byte: put binary files into the image');
+    if (text.includes('\ufffd'))
+      reject('must be text in UTF-8, got U+FFFD, as from GBK: save its file as UTF-8');
     if (text.includes('PRIVATE KEY-----'))
       reject(
         'must not have a private key as text, which would show in every plan: use { secret: Secret.fromFile(…) } (secret.variable in YAML)',
@@ -87,7 +90,7 @@ export function addedFile(subject: ErrorSubject, path: string, options: NodeFile
   const name = secretNameOf('file', path);
   return {
     files: [{ ...traits, text: `${secretPlaceholder(name, 'raw')}\n` }],
-    secrets: [{ name, secret, form: NOT_EMPTY }],
+    secrets: [{ name, secret: withLineEnd(secret), form: NOT_EMPTY }],
   };
 }
 

@@ -2,6 +2,7 @@
 import { Annotations, Aspects, Fn, IResolveContext, Lazy, TerraformElement } from 'cdktf';
 import { Construct } from 'constructs';
 import { HostSpec } from '../../core/model/hosts/host';
+import { LIMITS } from '../../core/model/input-limits';
 import { ISecret, NamedSecret } from '../../core/model/secrets/secret';
 import { PASSWORD_FORM } from '../../core/model/secrets/secret-form';
 import { describeReference } from '../../core/model/secrets/secret-reference';
@@ -70,7 +71,7 @@ export class SecretConditions extends TerraformElement {
     const precondition = locals.flatMap(({ local, secrets }) =>
       secrets.map(({ name, form = PASSWORD_FORM }, index) => ({
         condition: `\${local.${local}[${index}]}`,
-        error_message: `Secret ${name} ${form.rule}: give it another value.`,
+        error_message: `Secret ${name} ${form.rule}, and must not exceed ${LIMITS.secretBytes / 1000} kB: give it another value.`,
       })),
     );
     return {
@@ -97,7 +98,9 @@ export class SecretConditions extends TerraformElement {
 
 function fits(context: IResolveContext, { secret, form = PASSWORD_FORM }: NamedSecret): string {
   const pattern = terraformLiteral(`^(?:${form.pattern})$`);
-  return `\${nonsensitive(sensitive(can(regex(${pattern}, ${secretExpression(context, secret)}))))}`;
+  const value = secretExpression(context, secret);
+  const isShort = `length(base64encode(${value})) <= ${4 * Math.ceil(LIMITS.secretBytes / 3)}`;
+  return `\${nonsensitive(sensitive(can(regex(${pattern}, ${value})) && ${isShort}))}`;
 }
 
 /** Lists the secrets that Terraform knows. Lists a secret once when all hosts have the same value for it. */

@@ -6,10 +6,10 @@ export interface SecretForm {
   readonly rule: string;
 }
 
-/** The default format. It rejects a trailing line break, which clients would need but scripts would drop. */
+/** The default format. Clients would need a trailing line break, and a file with CRLF leaves a CR. */
 export const PASSWORD_FORM: SecretForm = {
-  pattern: String.raw`[\s\S]*\S[^\n]*`,
-  rule: 'must not be empty or end with a line break',
+  pattern: String.raw`[^\r]*\S[^\r\n]*`,
+  rule: 'must not be empty, contain a carriage return or end with a line break',
 };
 
 /** Form of a secret that its software parses itself. */

@@ -21,10 +21,19 @@ export function exactTexts(pattern: string): readonly string[] | undefined {
   return exactPattern(texts) === pattern ? texts : undefined;
 }
 
-/** Returns the literal prefix of all matches of `pattern`, or an empty string: `jobs.` for `^jobs\.v\d`. */
-export function literalPrefix(pattern: string): string {
-  if (pattern.includes('|')) return '';
-  // A character before a quantifier may be missing.
-  const [, escaped = ''] = /^\^((?:[\w:/-]|\\\.)*)(?![?*{])/.exec(pattern) ?? [];
-  return escaped.replaceAll('\\', '');
+/** Lists texts that every match of `pattern` contains: `jobs.v` and `.eu` for `^jobs\.v\d+\.eu$`. */
+export function requiredTexts(pattern: string): readonly string[] {
+  const texts = [''];
+  let depth = 0;
+  for (const [, atom = '', quantifier] of pattern.matchAll(
+    /(\\\d+|\\.|\[(?:\\.|[^\]])*\]|.)([?*+]|\{[\d,]*\})?/gsu,
+  )) {
+    if (atom === '(') depth += 1;
+    // An alternative, or an option such as `(?i)`.
+    if ((atom === '|' && depth === 0) || pattern.startsWith('(?i)')) return [];
+    const isLiteral = depth === 0 && quantifier === undefined && /^(?:\\\W|[^\\.^$[?])$/u.test(atom);
+    texts.push(isLiteral ? `${texts.pop()}${atom.replace(/^\\/, '')}` : '');
+    if (atom === ')') depth -= 1;
+  }
+  return texts.filter((text) => text !== '');
 }

@@ -1,10 +1,10 @@
 import { createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { ErrorSubject, ValidationError } from '../errors';
 import { isUnresolved } from '../options/unresolved';
 import { assertNoPlaceholder, assertSecret, ISecret } from '../secrets/secret';
 import { PRIVATE_KEY_FORM, SecretForm } from '../secrets/secret-form';
+import { readTextFile } from '../text/text-file';
 import { describeExpiry, findFirstToExpire } from './certificate-expiry';
 
 /** Matches each certificate in PEM text. */
@@ -19,7 +19,7 @@ export const CERTIFICATE_FORM: SecretForm = {
 /** Parses the certificates in a PEM string or a secret's file. Returns none if any is unreadable. */
 export function knownChainOf(pem: string | ISecret): readonly X509Certificate[] {
   try {
-    const text = typeof pem === 'string' ? pem : pem.file === undefined ? '' : readFileSync(pem.file, 'utf8');
+    const text = typeof pem === 'string' ? pem : pem.file === undefined ? '' : readTextFile(pem.file);
     return (text.match(PEM) ?? []).map((block) => new X509Certificate(block));
   } catch {
     return [];
@@ -154,7 +154,7 @@ export function dateWarningOf(option: string, pem: string | ISecret, authority =
 
 function keyIn(subject: ErrorSubject, option: string, file: string): KeyObject {
   try {
-    return createPrivateKey(readFileSync(file));
+    return createPrivateKey(readTextFile(file));
   } catch {
     throw new ValidationError(
       subject,

@@ -9,7 +9,7 @@ import { DEFAULT_VHOST } from '../../../rabbitmq/declarations/vhost';
 import { User } from '../../../rabbitmq/handles/user';
 import { Definitions } from '../../../rabbitmq/import/definitions';
 import { RabbitMqPlugin } from '../../../rabbitmq/service/plugins';
-import { existingFile } from '../../settings/text-file';
+import { existingFile } from '../../settings/named-file';
 import { readSecretVariable } from '../../stack/secrets';
 import { ClusterPlace } from '../../stack/cluster-place';
 import { Site } from '../../stack/site';

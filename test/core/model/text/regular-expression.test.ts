@@ -3,7 +3,7 @@ import {
   escapePattern,
   exactPattern,
   exactTexts,
-  literalPrefix,
+  requiredTexts,
 } from '../../../../lib/core/model/text/regular-expression';
 import { patternMatches, patternProblem } from '../../../../lib/rabbitmq/declarations/pattern';
 
@@ -35,13 +35,14 @@ describe('a pattern of names', () => {
 });
 
 it.each([
-  ['^jobs\\.v\\d', 'jobs.v'],
-  ['^jobs.v', 'jobs'],
-  ['^jobs?', 'job'],
-  ['^jobs\\.*', 'jobs'],
-  ['^jobs{0,1}', 'job'],
-  ['^jobs|mail', ''],
-  ['jobs', ''],
-])('all matches of %s begin with "%s"', (pattern, prefix) => {
-  expect(literalPrefix(pattern)).toBe(prefix);
+  ['^jobs\\.v\\d+\\.eu$', ['jobs.v', '.eu']],
+  ['^jobs.v', ['jobs', 'v']],
+  ['^jobs?', ['job']],
+  ['^jobs\\.*', ['jobs']],
+  ['^jobs{0,1}x+?y', ['job', 'y']],
+  ['^(?!amq\\.)订单(a|(b)c)[x\\]y]z', ['订单', 'z']],
+  ['^jobs|mail', []],
+  ['(?i)jobs', []],
+])('all matches of %s contain %j', (pattern, texts) => {
+  expect(requiredTexts(pattern)).toEqual(texts);
 });
