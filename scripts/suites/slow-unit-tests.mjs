@@ -53,6 +53,7 @@ export const SLOW_UNIT = [
   'test/environments/products/product-options.test.ts',
   'test/environments/products/site-links.test.ts',
   'test/environments/schema/advised-keys.test.ts',
+  'test/environments/settings/odd-names.test.ts',
   'test/environments/stack/monitoring.test.ts',
   'test/environments/stack/ready-timeout.test.ts',
   'test/environments/stack/servers.test.ts',

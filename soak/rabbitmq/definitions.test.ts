@@ -44,7 +44,7 @@ async function nextOf(uri: string, queue: string): Promise<string> {
 /** Saves the file as a Windows shell does, with a byte order mark and CRLF line endings. */
 function save(definitions: object): void {
   const text = `\ufeff${JSON.stringify(definitions, null, 2).replaceAll('\n', '\r\n')}`;
-  writeFileSync(join(deployment.directory, 'old.json'), Buffer.from(text, 'utf16le'));
+  writeFileSync(join(deployment.directory, 'old.json'), text);
 }
 
 beforeAll(async () => {

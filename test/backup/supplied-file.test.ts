@@ -10,22 +10,18 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-function bring(bytes: Buffer): Promise<Buffer> {
-  writeFileSync(join(folder, 'file'), bytes);
-  return suppliedFile(join(folder, 'file'));
+function bring(name: string, bytes: Buffer): Promise<Buffer> {
+  writeFileSync(join(folder, name), bytes);
+  return suppliedFile(join(folder, name));
 }
 
 describe('a file for a restore', () => {
-  it.each([
-    ['UTF-8', Buffer.from(`\ufeff${TEXT}`)],
-    ['UTF-16LE', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
-    ['UTF-16BE', Buffer.from(`\ufeff${TEXT}`, 'utf16le').swap16()],
-  ])('may be saved by Windows in %s', async (_, bytes) => {
-    expect(String(await bring(bytes))).toBe(TEXT);
+  it('may be JSON with a byte order mark', async () => {
+    expect(String(await bring('old.json', Buffer.from(`\ufeff${TEXT}`)))).toBe(TEXT);
   });
 
   it('keeps binary data unchanged', async () => {
     const dump = Buffer.from('REDIS0011\xff\xfe\0', 'latin1');
-    expect(await bring(dump)).toEqual(dump);
+    expect(await bring('dump.rdb', dump)).toEqual(dump);
   });
 });

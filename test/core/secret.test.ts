@@ -31,7 +31,7 @@ describe('Secret', () => {
     });
   });
 
-  it('comes from a file, without its byte order mark', () => {
+  it('comes from a file, without its byte order mark and line end', () => {
     const folder = mkdtempSync(join(tmpdir(), 'secret-'));
     const path = join(folder, 'key "${1}".pem');
     writeFileSync(path, '\uFEFFhunter2\r\n');
@@ -39,7 +39,7 @@ describe('Secret', () => {
     new TerraformOutput(scope, 'texts', { value: [Secret.fromFile(path).value], sensitive: true });
     const text = Testing.synth(scope, true);
     expect(text).not.toContain('hunter2');
-    expect(applied(JSON.parse(text) as object)).toEqual(['hunter2\r\n']);
+    expect(applied(JSON.parse(text) as object)).toEqual(['hunter2']);
     rmSync(folder, { recursive: true });
   });
 

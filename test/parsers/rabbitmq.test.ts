@@ -19,6 +19,7 @@ import { anyPeerDiscovery, anyRabbitMqConf, TYPICAL } from '../rabbitmq/config/r
 import { anyPattern, BROKEN, DEEP } from '../rabbitmq/declarations/patterns';
 import { ADMINISTRATOR as SECRETS, anyTopology, declare, shop } from '../rabbitmq/declarations/topologies';
 import { ADMINISTRATOR, Broker, PUBLISH_API } from './rabbitmq-broker';
+import { CONFIGURATION, ERLANG_TERMS, forEachFile, LINE, PATTERN } from './rabbitmq-readers';
 
 const HOST = 'broker-1';
 /** All the characters that are special in JSON, shells and configuration files. */
@@ -64,50 +65,6 @@ function withPasswords(definitions: string): string {
     .replace(`@@secret-json:${SECRETS.passwordSecretName}@@`, inner(ADMINISTRATOR.password))
     .replaceAll(/@@secret-json:[a-z0-9-]+@@/g, () => inner(ODD_PASSWORD));
 }
-
-/** An Erlang function that prints the result of `check` for each file in a folder, sorted by name. */
-const forEachFile = (check: string): string => `fun(Folder) ->
-  Check = ${check},
-  lists:map(fun(Path) -> [Check(Path), $\\n] end, lists:sort(filelib:wildcard(Folder ++ "/*")))
-end`;
-
-/** Reads a configuration file as the broker does at its start. */
-const CONFIGURATION = `begin
-Schemas = filelib:wildcard(filename:dirname(code:lib_dir(rabbit)) ++ "/*/priv/schema/*.schema"),
-Schema = cuttlefish_schema:files(Schemas),
-fun(Path) ->
-  case cuttlefish_conf:files([Path]) of
-    {errorlist, Errors} -> io_lib:format("~0tp", [Errors]);
-    Settings ->
-      case cuttlefish_generator:map(Schema, Settings) of
-        {error, Phase, {errorlist, Errors}} -> io_lib:format("~0tp ~0tp", [Phase, Errors]);
-        Terms when is_list(Terms) -> "ok"
-      end
-  end
-end end`;
-
-const LINE = `fun(Path) ->
-  case cuttlefish_conf:files([Path]) of
-    {errorlist, _} -> "error";
-    [] -> "nothing";
-    [{Key, Value}] -> [lists:join(".", Key), " = ", Value]
-  end
-end`;
-
-const PATTERN = `fun(Path) ->
-  {ok, Pattern} = file:read_file(Path),
-  case re:compile(Pattern) of
-    {ok, _} -> "ok";
-    {error, {Reason, _}} -> Reason
-  end
-end`;
-
-const ERLANG_TERMS = `fun(Path) ->
-  case file:consult(Path) of
-    {ok, [Terms]} when is_list(Terms) -> "ok";
-    Other -> io_lib:format("~0tp", [Other])
-  end
-end`;
 
 describe('a real broker', () => {
   let broker: Broker;
@@ -371,6 +328,29 @@ describe('a real broker', () => {
       for (const { vhost, name, durable } of document.queues) {
         expect(await queueOf(vhost, name)).toMatchObject({ vhost, name, durable });
       }
+    });
+
+    it('takes a user with 600 grants, and allows exactly those', async () => {
+      const names = Array.from(
+        { length: 900 },
+        (_, n) => `${['billing', '订单', 'a+b'][n % 3]}.region-${n}.v1`,
+      );
+      const definitions = new DefinitionsBuilder(VERSION, { nodes: 3, plugins: PLUGINS });
+      definitions.addUser('many', { passwordless: true });
+      const granted = names.filter((_, n) => n % 3 === 0 || n < 450);
+      for (const name of granted) definitions.users.grant('many', '/', 'read', name);
+      const text = withPasswords(renderDefinitions(definitions.toDocument(SECRETS)));
+      expect(await broker.importComplaint(text)).toBe('');
+      const allowed = await ask(
+        `fun(Path) ->
+          {ok, Name} = file:read_file(Path),
+          User = {auth_user, <<"many">>, [], none},
+          Queue = rabbit_misc:r(<<"/">>, queue, Name),
+          atom_to_list(rabbit_auth_backend_internal:check_resource_access(User, Queue, read, #{}) =:= true)
+        end`,
+        names,
+      );
+      expect(names.filter((_, index) => allowed[index] === 'true')).toEqual(granted);
     });
 
     it('would say no to a wrong one', async () => {

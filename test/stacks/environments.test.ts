@@ -56,15 +56,13 @@ describe('environments', () => {
     expect(() => readEnvironments(folder, {})).toThrow('another file also has the name staging');
   });
 
-  it('are read in Windows encodings, or rejected when the encoding cannot be detected', () => {
+  it('are read in UTF-8, and rejected in other encodings', () => {
     const text = JSON.stringify({ ...FEWEST, tags: { team: 'Aufträge' } });
     const tags = (): unknown => settingsOf(readEnvironments(folder, {})[0]).tags;
-    for (const bytes of [Buffer.from(`\ufeff${text}`, 'utf16le'), Buffer.from(`\ufeff${text}`)]) {
-      writeFileSync(join(folder, 'prod.yaml'), bytes);
-      expect(tags()).toEqual({ team: 'Aufträge' });
-    }
+    writeFileSync(join(folder, 'prod.yaml'), `\ufeff${text}`);
+    expect(tags()).toEqual({ team: 'Aufträge' });
     writeFileSync(join(folder, 'prod.yaml'), Buffer.from(text, 'latin1'));
-    expect(tags).toThrow(/prod\.yaml: is not valid UTF-8: save it with that encoding$/);
+    expect(tags).toThrow(/prod\.yaml: the file must be text in UTF-8, .*: save it as UTF-8$/);
   });
 
   it('need no folder', () => {
@@ -153,9 +151,9 @@ describe('environments', () => {
     [
       'prod.yaml',
       'zoneSpread: 3\nzoneSpread: 2\n',
-      /prod\.yaml: cannot be read as YAML: Map keys must be unique/,
+      /prod\.yaml: .*\n  line 2: the map has the key zoneSpread twice/,
     ],
-    ['prod.yaml', 'clients: [*office]\n', /prod\.yaml: cannot be read as YAML: Unresolved alias/],
+    ['prod.yaml', 'clients: [*office]\n', /prod\.yaml: cannot be read as YAML: line 1, .* has no anchor/],
     ['prod.yaml', '- a\n', /prod\.yaml: these settings cannot be used:/],
     ['prod.yaml', '', /prod\.yaml: these settings cannot be used:\n {2}region: is missing: name the region/],
     ['Prod.yaml', '', /Prod\.yaml: an environment is named after its file: use lower-case letters/],

@@ -17,5 +17,5 @@ export const LIMITS = {
   /** The time that one pattern may spend backtracking. */
   backtrackingMilliseconds: 1000,
   /** The file or folder of `restore --from`. */
-  restoreBytes: 2 ** 31 - 1,
+  restoreBytes: 2 ** 31,
 } as const;

@@ -1,6 +1,6 @@
 /**
  * An unquoted YAML value that is a number, but not in the usual spelling: `0571`, `1.10`, `1e3`, or an id
- * that would be rounded. It is accepted only where the setting can be nothing but a number.
+ * that would be rounded. It is accepted only for a setting that is known to be a number.
  */
 export class AmbiguousNumber {
   public constructor(

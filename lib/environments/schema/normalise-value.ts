@@ -61,7 +61,8 @@ export function normaliseValue(schema: Schema, value: unknown): unknown {
     case 'union':
       // An empty `tls:` may mean `false` as well as a map without entries.
       if (value === null) return value;
-      if (value instanceof AmbiguousNumber && shape.options.some(({ type }) => type === 'string'))
+      // The values of `settings` and `arguments` have any type, and text means something else there.
+      if (value instanceof AmbiguousNumber && shape.options.some(({ type }) => type === 'boolean'))
         return value;
       return (
         [value, ...shape.options.map((option) => normaliseValue(option, value))].find((each) =>

@@ -24,12 +24,13 @@ export class Policies {
   private readonly vhosts = new Map<string, VhostIndex>();
 
   public constructor(policies: readonly PolicyDefinition[]) {
-    const texts = policies.map(({ pattern }) => requiredTexts(pattern));
+    const exact = policies.map(({ pattern }) => exactTexts(pattern));
+    const texts = policies.map(({ pattern }, place) => (exact[place] ? [] : requiredTexts(pattern)));
     const uses = Map.groupBy(texts.flat(), (text) => text);
     const countUses = (text: string): number => uses.get(text)?.length ?? 0;
     policies.forEach((policy, place) => {
       if (isUnresolved(policy.pattern)) return;
-      const names = exactTexts(policy.pattern);
+      const names = exact[place];
       for (const name of new Set(names))
         this.add(name, { policy, place, matches: (other) => other === name });
       if (names !== undefined) return;

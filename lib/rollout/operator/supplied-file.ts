@@ -17,7 +17,7 @@ export async function suppliedFile(path: string): Promise<Buffer> {
     const names = isFolder ? readdirSync(path, { recursive: true, encoding: 'utf8' }).sort() : [''];
     const files = names.filter((name) => statSync(join(path, name)).isFile());
     const bytes = files.reduce((sum, name) => sum + statSync(join(path, name)).size, 0);
-    if (bytes > LIMITS.restoreBytes) throw new Error(`it must have less than 2 GiB, got ${bytes} bytes`);
+    if (bytes >= LIMITS.restoreBytes) throw new Error(`it must have less than 2 GiB, got ${bytes} bytes`);
     if (!isFolder) return readFileSync(path);
     const archive = pack();
     for (const name of files)

@@ -230,7 +230,7 @@ describe('fetch-secrets, when it is run again', () => {
   });
 
   it.each<[string, string, SecretForm | undefined]>([
-    ['hunter2\n', 'must not be empty or end with a line break', undefined],
+    ['hunter2\n', 'must not be empty, contain a carriage return or end with a line break', undefined],
     ['hunter2ü', 'must have 1 to 255 characters, all of them ASCII', COOKIE_FORM],
     [
       'hunter2"',

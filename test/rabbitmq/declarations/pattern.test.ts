@@ -56,7 +56,7 @@ describe('assertPattern', () => {
     ['(a)\\2', 'invalid escape'],
     ['(([a-z]{60}){60}){60}', 'its length times its repetitions is more than 7000'],
     ['('.repeat(101) + ')'.repeat(101), 'it has more than 100 groups'],
-    ['a'.repeat(1001), 'it has more than 1000 characters'],
+    ['a'.repeat(7001), 'it has more than 7000 characters'],
     ['a\nb', 'it contains a control character'],
   ])('rejects %j', (pattern, reason) => {
     expect(patternProblem(pattern)).toContain(reason);

@@ -60,9 +60,6 @@ describe('policies', () => {
     expect(policy({ pattern: undefined as never })).toThrow(
       'pattern must be a regular expression or { names }',
     );
-    expect(
-      policy({ pattern: { names: ['q'.repeat(250), 'r'.repeat(255), 's'.repeat(255), 't'.repeat(255)] } }),
-    ).toThrow('pattern.names must make a pattern of at most 1000 characters, got 1024');
   });
 
   it('need a name', () => {

@@ -46,15 +46,9 @@ function imported(content: object, options: AddDefinitionsOptions = {}, cluster 
 
 describe('Definitions.fromFile', () => {
   const text = '{\r\n"rabbit_version": "3.8.1",\r\n"queues": [{"name": "größe"}]\r\n}\r\n';
-  it.each([
-    ['UTF-8', Buffer.from(text)],
-    ['UTF-8', Buffer.from(`\ufeff${text}`)],
-    ['UTF-16LE', Buffer.from(`\ufeff${text}`, 'utf16le')],
-    ['UTF-16LE', Buffer.from(text, 'utf16le')],
-    ['UTF-16BE', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-  ])('reads %s with CRLF (%#)', (encoding, bytes) => {
-    const definitions = file(bytes);
-    expect(definitions).toMatchObject({ encoding, version: '3.8.1' });
+  it.each([text, `\ufeff${text}`])('reads UTF-8 with CRLF (%#)', (content) => {
+    const definitions = file(content);
+    expect(definitions.version).toBe('3.8.1');
     expect(definitions.entries('queues')).toEqual([{ name: 'größe' }]);
   });
 
@@ -65,7 +59,7 @@ describe('Definitions.fromFile', () => {
     ['[]', 'must have lists such as "users" or "queues"'],
     ['{"queues": {}}', 'queues must be a list of objects, got an object'],
     ['{"users": ["hunter2"]}', 'got a list with other values'],
-    [Buffer.from('{"queues": [{"name": "ö"}]}', 'latin1'), 'must be in UTF-8 or UTF-16'],
+    [Buffer.from('{"queues": [{"name": "ö"}]}', 'latin1'), 'must be text in UTF-8'],
   ])('rejects %j without quoting it', (content, message) => {
     const rejection = errorOf(() => file(content));
     expect(rejection).toContain(message);
@@ -73,7 +67,7 @@ describe('Definitions.fromFile', () => {
   });
 
   it('rejects a file that is missing, and a path in the place of its result', () => {
-    expect(() => Definitions.fromFile(join(folder, 'none'))).toThrow('must be readable, got ENOENT');
+    expect(() => Definitions.fromFile(join(folder, 'none'))).toThrow('there is no file');
     expect(() => oneNode().addDefinitions('old.json' as never)).toThrow(
       'what Definitions.fromFile(path) returns',
     );

@@ -9,16 +9,17 @@ import { LIMITS } from '../input-limits';
  * @throws ValidationError for a file that is missing, too large or not in UTF-8
  */
 export function readTextFile(path: string, maxBytes: number = LIMITS.textFileBytes, name = path): string {
-  const status = statSync(path, { throwIfNoEntry: false });
+  const absolute = resolve(path);
+  const status = statSync(absolute, { throwIfNoEntry: false });
   if (status?.isFile() !== true)
-    throw new ValidationError(name, `must name a file, but there is no file "${resolve(path)}"`);
+    throw new ValidationError(name, `must name a file, but there is no file "${absolute}"`);
   if (status.size > maxBytes) {
     throw new ValidationError(
       name,
       `the file must have at most ${maxBytes} bytes, got ${status.size}: check that it is the right file`,
     );
   }
-  const text = decode(readFileSync(path));
+  const text = decode(readFileSync(absolute));
   // UTF-16 without a byte order mark is valid UTF-8, with zero bytes.
   if (text !== undefined && !text.includes('\0')) return text;
   throw new ValidationError(

@@ -44,14 +44,14 @@ describe('a key in a file', () => {
     );
   });
 
-  it.each([
-    ['cut short', key.slice(0, 120)],
-    ['in UTF-16', Buffer.from(`\uFEFF${key}`, 'utf16le')],
-  ])('is rejected when it is %s, without being quoted', (_, content) => {
-    const message = errorOf(checking(cert, fileWith(content)));
-    expect(message).toContain('tls.key must be a private key in PEM');
-    expect(message).not.toContain(key.split('\n')[1]);
-  });
+  it.each([['cut short', key.slice(0, 120)]])(
+    'is rejected when it is %s, without being quoted',
+    (_, content) => {
+      const message = errorOf(checking(cert, fileWith(content)));
+      expect(message).toContain('tls.key must be a private key in PEM');
+      expect(message).not.toContain(key.split('\n')[1]);
+    },
+  );
 });
 
 it('leaves what synth cannot read for the hosts to check', () => {
