@@ -14,6 +14,8 @@ export const LIMITS = {
   extraLines: 5000,
   /** Policies of one vhost that no literal part of their pattern rules out for a name. */
   policiesPerName: 1000,
+  /** The description of a vhost, which RabbitMQ does not limit. */
+  descriptionBytes: 10_000,
   /** The time that one pattern may spend backtracking. */
   backtrackingMilliseconds: 1000,
   /** The file or folder of `restore --from`. */

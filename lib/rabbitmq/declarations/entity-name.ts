@@ -8,12 +8,12 @@ import { assertNoPlaceholder } from '../../core/model/secrets/secret';
 const MAX_BYTES = 255;
 
 /**
- * Checks text for the definitions: at most 255 bytes of well-formed UTF-8, without control characters or
+ * Checks text for the definitions: at most `maxBytes` of well-formed UTF-8, without control characters or
  * placeholders.
  * @param what names the text in the error, e.g. `routing key`
  * @throws ValidationError
  */
-export function assertText(subject: ErrorSubject, what: string, text: string): void {
+export function assertTextUpTo(subject: ErrorSubject, what: string, text: string, maxBytes: number): void {
   assertKind(subject, what, REQUIRED_TEXT, text);
   assertNoPlaceholder(subject, text);
   if (isUnresolved(text)) return;
@@ -24,9 +24,14 @@ export function assertText(subject: ErrorSubject, what: string, text: string): v
     );
   }
   const bytes = Buffer.byteLength(text, 'utf8');
-  if (bytes > MAX_BYTES) {
-    throw new ValidationError(subject, `${what} must have at most ${MAX_BYTES} bytes of UTF-8, got ${bytes}`);
+  if (bytes > maxBytes) {
+    throw new ValidationError(subject, `${what} must have at most ${maxBytes} bytes of UTF-8, got ${bytes}`);
   }
+}
+
+/** Checks text as `assertTextUpTo` does, with the limit of AMQP. */
+export function assertText(subject: ErrorSubject, what: string, text: string): void {
+  assertTextUpTo(subject, what, text, MAX_BYTES);
 }
 
 /**

@@ -1,11 +1,12 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { LIMITS } from '../../core/model/input-limits';
 import { assertOptions, omitUndefined } from '../../core/model/options/options';
 import { assertOneOf } from '../../core/model/options/values';
 import { removalOf, RemovalOptions } from '../../core/model/product/removal-policy';
 import { VhostDefinition } from '../config/definitions';
 import { settingsOf } from '../config/extra-conf';
 import { OPTIONS } from '../options.generated';
-import { assertEntityName, assertTag, assertText } from './entity-name';
+import { assertEntityName, assertTag, assertTextUpTo } from './entity-name';
 
 /** Types of queues. */
 export type QueueType = 'quorum' | 'classic' | 'stream';
@@ -33,7 +34,7 @@ export function vhostDefinition(subject: ErrorSubject, name: string, options: Vh
   assertOptions(subject, options, OPTIONS.VhostOptions);
   const { description = '', tags = [], defaultQueueType } = options;
   assertEntityName(subject, 'name', name);
-  assertText(subject, 'description', description);
+  assertTextUpTo(subject, 'description', description, LIMITS.descriptionBytes);
   for (const tag of tags) assertTag(subject, tag);
   if (defaultQueueType !== undefined) assertOneOf(subject, 'defaultQueueType', defaultQueueType, QUEUE_TYPES);
   const type = omitUndefined({ default_queue_type: defaultQueueType });

@@ -49,13 +49,13 @@ describe('a name or value that YAML reads as a number', () => {
   });
 
   it('is a number for a setting that is known to be one', () => {
-    expect(rabbitmq('hosts: 03', 'queues: { a: { maxLength: 1e6 } }', 'memoryWatermark: 0.60')).toMatchObject(
-      {
-        hosts: 3,
-        queues: { a: { maxLength: 1_000_000 } },
-        memoryWatermark: 0.6,
-      },
-    );
+    expect(
+      rabbitmq('hosts: 03', 'queues: { a: { maxLength: 1e6 } }', 'memoryWatermark: { relative: 0.60 }'),
+    ).toMatchObject({
+      hosts: 3,
+      queues: { a: { maxLength: 1_000_000 } },
+      memoryWatermark: { relative: 0.6 },
+    });
   });
 });
 

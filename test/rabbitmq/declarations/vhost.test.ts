@@ -26,6 +26,8 @@ describe('vhosts', () => {
   });
 
   it('reject strings and types that no broker takes', () => {
+    expect(vhost('v', { description: '订'.repeat(3333) })).not.toThrow();
+    expect(vhost('v', { description: '订'.repeat(3334) })).toThrow('at most 10000 bytes');
     expect(vhost('v', { description: 'a\nb' })).toThrow('description must not contain control characters');
     expect(vhost('v', { tags: [''] })).toThrow('tag must be a non-empty string');
     expect(vhost('v', { tags: ['a,b'] })).toThrow('tag must not contain a comma, got "a,b"');
