@@ -6,7 +6,7 @@ import {
   TopologyLink,
   topologyPorts,
 } from '../core/model/hosts/topology';
-import { distinctPorts } from '../core/model/network/ports';
+import { displayNameOf, distinctPorts } from '../core/model/network/ports';
 import { omitUndefined } from '../core/model/options/options';
 import { LinkEndResolver, ExternalParty, DiagramNode } from './ends';
 import { Group, groupBy } from './groups';
@@ -223,8 +223,7 @@ function portLines(links: readonly TopologyLink[]): readonly string[] {
 export function portText({ name, protocol, from, to }: PortSpec): string {
   if (protocol === 'vrrp') return 'VRRP';
   const range = `${from}${to === from ? '' : `–${to}`}${protocol === 'udp' ? '/udp' : ''}`;
-  // Deployments store the name `founding`.
-  return `${range}${name === String(from) ? '' : ` ${name === 'founding' ? 'bootstrap' : name}`}`;
+  return `${range}${name === String(from) ? '' : ` ${displayNameOf({ name })}`}`;
 }
 
 /** Groups users who use the same ports of the same targets. Sorts the groups by title. */

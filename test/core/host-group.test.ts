@@ -69,7 +69,7 @@ describe('a group of hosts', () => {
     );
   });
 
-  it('throws validation errors at synth without a stack trace, and other errors with one', () => {
+  it('throws validation errors at synth without the frames of cdktf, and other errors with them', () => {
     const traceOf = (produce: (product: Product, platform: Platform) => unknown): string | undefined => {
       const platform = new Platform();
       const product = new Product({ platform });
@@ -85,8 +85,13 @@ describe('a group of hosts', () => {
       product.wait(0);
       return platform.spec();
     });
-    expect(broken).toBe('ValidationError: stack/cache: seconds must be 1 or more');
-    expect(traceOf((_, platform) => platform.reserveFloatingAddress())).toMatch(/has one[^]*\n +at /);
+    expect(broken).toMatch(
+      /^ValidationError: stack\/cache: seconds must be 1 or more\n +at .*host-group\.test/,
+    );
+    expect(broken).not.toContain('node_modules/cdktf');
+    expect(traceOf((_, platform) => platform.reserveFloatingAddress())).toMatch(
+      /has one[^]*node_modules\/cdktf/,
+    );
   });
 
   it('gives its platform the same spec until the group or its inputs change', () => {

@@ -55,7 +55,7 @@ describe('a watched RocketMQ cluster', () => {
       'alarm.deadLetters must be a whole number of at least 1, got 0',
     );
     expect(() => watch(clusterOf({ settings: { metricsExporterType: 'LOG' } }))).toThrow(
-      /metricsExporterType=LOG.*: leave it out, metrics and watch set it/,
+      /metricsExporterType=LOG.*: delete this line, metrics and watch set it/,
     );
   });
 });

@@ -72,7 +72,9 @@ describe('SshPlatform', () => {
     const { cache, synth } = placed();
     cache('one');
     cache('other');
-    expect(synth).toThrow(/different ports, got .*\b6379 .* for both one-1 and other-1 on 10.0.0.11/);
+    expect(synth).toThrow(
+      /different ports, got 26379 \(sentinel\), .*\b6379 .* for both one-1 and other-1 on 10.0.0.11/,
+    );
   });
 
   it('opens ports to the other hosts, and to whom the code allows', () => {

@@ -18,7 +18,10 @@ describe('a ValkeyReplication rejects', () => {
     [{ extraLines: ['requirepass hunter2'] }, 'must not set requirepass: use addUser('],
     [{ extraLines: ['requirepass=hunter2'] }, 'a directive must begin with a name'],
     [{ extraLines: ['"requirepass" hunter2'] }, 'a directive must begin with a name'],
-    [{ extraLines: ['SLAVEOF 10.0.0.1 6379'] }, 'must not set replicaof: the sentinels choose the primary'],
+    [
+      { extraLines: ['SLAVEOF 10.0.0.1 6379'] },
+      'must not set replicaof: delete this line, the sentinels choose',
+    ],
     [{ extraLines: ['maxclients'] }, 'maxclients must have a value'],
     [{ extraLines: [5] }, 'extra line must be a string, got 5'],
     [{ extraLines: ['hz 20'], settings: { hz: 30 } }, 'hz must have one value, got "20" and "30"'],

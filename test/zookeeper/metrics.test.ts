@@ -25,7 +25,7 @@ describe('a watched ensemble', () => {
 
   it('rejects another port', () => {
     const { ensemble } = made({ settings: { 'metricsProvider.httpPort': 7070 } });
-    expect(() => ensemble.exposeMetrics(SCRAPER)).toThrow(/httpPort=7070.*: leave it out, watch sets it/);
+    expect(() => ensemble.exposeMetrics(SCRAPER)).toThrow(/httpPort=7070.*: delete this line, watch sets it/);
   });
 });
 

@@ -23,7 +23,7 @@ describe('a ZooKeeperEnsemble rejects', () => {
     [{ administrator: { name: 'a="b"' } }, 'user must be at most 128 letters'],
     [{ innerPassword: 'hunter2' }, 'innerPassword must be a Secret'],
     [{ tls: { certificate: 'x', key: 'hunter2' } }, 'tls.key must be a Secret'],
-    [{ extraLines: ['server.1=zk1:2888:3888'] }, 'use hosts and addresses'],
+    [{ extraLines: ['server.1=zk1:2888:3888'] }, 'delete this line, the ensemble lists its own hosts'],
     [{ extraLines: ['dataDir=/tmp/zookeeper'] }, 'the data is in /var/lib/zookeeper'],
     [{ extraLines: ['clientPort=2182'] }, 'clients use port 2181'],
     [{ extraLines: ['ssl.keyStore.password=hunter2'] }, 'must not hold a secret'],

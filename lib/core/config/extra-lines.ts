@@ -60,7 +60,7 @@ export function assertNoContradiction(
       const fix = Object.hasOwn(alternatives, key) ? alternatives[key] : undefined;
       collector.add(
         `extra line must not contradict "${other}", got "${line}": ` +
-          (fix ?? 'remove it, this setting cannot be changed'),
+          (fix ?? 'delete this line, the setting cannot be changed'),
       );
     }
   });

@@ -42,7 +42,7 @@ export function additionsTo(
       if (said.trim() !== own) {
         collector.add(
           `${source} must not contradict ${quoteProperty({ name, value: own })}, got ${quoteProperty(property)}: ` +
-            (alternatives[name] ?? 'remove it, this setting cannot be changed'),
+            (alternatives[name] ?? 'delete this line, the setting cannot be changed'),
         );
       }
       return false;

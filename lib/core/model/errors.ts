@@ -1,4 +1,5 @@
 import { withCommandPrefix } from './command-prefix';
+import { captureTrace, listProgramFrames, printPlainlyIfUncaught } from './error-report';
 import { explainTokens } from './options/unresolved';
 
 /** The subject of an error: a construct, whose path is printed, or a string such as `listener amqp`. */
@@ -6,7 +7,8 @@ export type ErrorSubject = string | { readonly node: { readonly path: string } }
 
 /**
  * Thrown for invalid input, at construction or at synth. The message has the form `<subject>: <rule>, got
- * <value>: <fix>`.
+ * <value>: <fix>`. Its `stack` has only the frames of your program. At synth, they lead to the call that
+ * created the construct.
  */
 export class ValidationError extends Error {
   public override readonly name = 'ValidationError';
@@ -19,11 +21,17 @@ export class ValidationError extends Error {
     const name = typeof subject === 'string' ? subject : subject.node.path;
     const message = explainTokens(`${name}: ${withCommandPrefix(problem)}`);
     super(message);
-    // cdktf would append the origin of each token to an error that is thrown while it resolves tokens.
-    // The trace of such an error names no line of the user's program, so it is dropped too.
-    const dropTrace = (): void => {
-      this.stack = `${this.name}: ${message}`;
-    };
-    Object.defineProperty(this, 'message', { get: () => message, set: dropTrace });
+    const trace = captureTrace();
+    const construct = typeof subject === 'string' ? undefined : subject;
+    let stack: string | undefined;
+    Object.defineProperties(this, {
+      // cdktf would append the origin of each token to an error that is thrown while it resolves tokens.
+      message: { get: () => message, set: () => undefined },
+      stack: {
+        get: () => (stack ??= [String(this), ...listProgramFrames(trace, construct)].join('\n')),
+        set: (value: string) => (stack = value),
+      },
+    });
+    printPlainlyIfUncaught(this);
   }
 }

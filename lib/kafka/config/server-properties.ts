@@ -31,21 +31,22 @@ const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule re
 const PLAIN_LOGIN =
   `${PLAIN_MODULE} username="${INNER_USER}" password="${PASSWORD}" ` + `user_${INNER_USER}="${PASSWORD}";`;
 
-const PLACEMENT = 'leave it out, each host gets its own';
-const LISTENERS = 'leave it out, and use tls, sendClientsTo or published ports (tls or frontEnd in YAML)';
-const PER_TOPIC = 'leave it out, or set it in the config of a topic';
-const LOGINS = 'leave it out, and give the users who need PLAIN the option saslPlain';
-const FOLLOWS_HOSTS = 'leave it out, it follows hosts';
-const ZOOKEEPER = 'leave it out, controllers have replaced ZooKeeper';
+const PLACEMENT = 'delete this line, each host gets its own';
+const LISTENERS =
+  'delete this line, listeners follow from tls, sendClientsTo and published ports (tls or frontEnd in YAML)';
+const PER_TOPIC = 'delete this line, or set it in the config of a topic';
+const LOGINS = 'delete this line, and give the users who need PLAIN the option saslPlain';
+const FOLLOWS_HOSTS = 'delete this line, the value follows from hosts';
+const ZOOKEEPER = 'delete this line, controllers have replaced ZooKeeper';
 /** The fixes to suggest for properties that the library controls, whether or not a file has them. */
 const FIXES: Alternatives = {
   'advertised.listeners': LISTENERS,
   'auto.create.topics.enable': "use topics: 'made-by-clients' (topicCreation in YAML)",
   'broker.id': PLACEMENT,
-  'broker.rack': 'leave it out, racks are the zones of the platform',
+  'broker.rack': 'delete this line, racks are the zones of the platform',
   'controller.quorum.bootstrap.servers': PLACEMENT,
-  'controller.quorum.voters': 'leave it out, the quorum is dynamic',
-  'default.replication.factor': 'leave it out, or give a topic its replicationFactor',
+  'controller.quorum.voters': 'delete this line, the quorum is dynamic',
+  'default.replication.factor': 'delete this line, or give a topic its replicationFactor',
   'inter.broker.listener.name': LISTENERS,
   'listener.name.clients.sasl.enabled.mechanisms': LOGINS,
   'listener.name.forwarded.sasl.enabled.mechanisms': LOGINS,
@@ -57,7 +58,7 @@ const FIXES: Alternatives = {
   'min.insync.replicas': PER_TOPIC,
   'node.id': PLACEMENT,
   'offsets.topic.replication.factor': FOLLOWS_HOSTS,
-  'process.roles': 'leave it out, brokers and controllers are processes of their own',
+  'process.roles': 'delete this line, brokers and controllers are processes of their own',
   'sasl.enabled.mechanisms': LOGINS,
   'security.inter.broker.protocol': LISTENERS,
   'share.coordinator.state.topic.min.isr': FOLLOWS_HOSTS,

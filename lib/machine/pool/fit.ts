@@ -1,6 +1,7 @@
 /** Checks at synth whether hosts fit on one machine. */
 import { HostSpec } from '../../core/model/hosts/host';
 import { memoryOf } from '../../core/model/hosts/services';
+import { displayNameOf } from '../../core/model/network/ports';
 import { overlap, portText } from '../agent/pool/request';
 import { listeningPorts } from './pooled-host';
 
@@ -17,7 +18,7 @@ export function portProblems(address: string, hosts: readonly HostSpec[]): reado
         .flatMap(listeningPorts)
         .filter((port) => taken.some((each) => overlap(each, port)));
       if (both.length === 0) return [];
-      const ports = new Map(both.map((port) => [port.from, `${portText(port)} (${port.name})`]));
+      const ports = new Map(both.map((port) => [port.from, `${portText(port)} (${displayNameOf(port)})`]));
       const fix = both.every(({ from }) => from >= first && from < first + blocks * size)
         ? 'set sidecarPorts for the newer group'
         : 'move one of the groups to other machines with addresses, ' +

@@ -21,8 +21,11 @@ const COMPUTED_ENTRIES: readonly (readonly [RegExp, string])[] = [
   [/^\w+\.(?:tcp_listeners|ssl_listeners|tcp_config|ssl_config|listener|path_prefix)$/, AS_SETTINGS],
   [/^(?:rabbit\.proxy_protocol|kernel\.inet_dist_listen_m(?:in|ax))$/, AS_SETTINGS],
   [/^(?:rabbit\.(?:load_)?definitions|rabbitmq_management\.load_definitions)$/, DECLARE],
-  [/^rabbit\.cluster_(?:nodes|formation)$/, 'use hosts'],
-  [/^rabbit\.cluster_partition_handling$/, 'leave it out, it depends on the version and the metadata store'],
+  [/^rabbit\.cluster_(?:nodes|formation)$/, 'delete this entry, the cluster lists its own hosts as peers'],
+  [
+    /^rabbit\.cluster_partition_handling$/,
+    'delete this entry, the value depends on the version and the metadata store',
+  ],
   [/^rabbit\.cluster_name$/, 'use name'],
   [/^rabbit\.default_(?:user|pass|user_tags|permissions)$/, 'use administrator or addUser (users in YAML)'],
   [/^rabbit\.heartbeat$/, 'use heartbeatSeconds'],
@@ -94,7 +97,7 @@ export function assertAdvancedEntries(
       );
     if (DATA_FOLDERS.test(nameOf(entry)) && !isOnVolume(/"([^"]*)"/.exec(entry.text)?.[1] ?? ''))
       problems.add(
-        `advanced.${entry.application} must keep data below /var/lib/rabbitmq, ${got}: leave it out`,
+        `advanced.${entry.application} must keep data below /var/lib/rabbitmq, ${got}: delete this entry`,
       );
   }
 }

@@ -23,11 +23,11 @@ interface Family {
 const FAMILIES: readonly Family[] = [
   {
     keys: /^(?:load_definitions|management\.load_definitions|definitions\..*)$/,
-    way: 'use addDefinitions (definitions in YAML), or add vhosts, users, queues and so on to the cluster',
+    way: 'delete this line, and import the file with addDefinitions (definitions in YAML)',
   },
   {
     keys: /^cluster_formation\.(?:peer_discovery_backend|target_cluster_size_hint|node_type|(?:classic_config|dns|k8s|aws|consul|etcd)\..*)$/,
-    way: 'use hosts',
+    way: 'delete this line, the cluster lists its own hosts as peers',
   },
   {
     keys: /^(?:vm_memory_high_watermark(?:\..*)?|total_memory_available_override_value)$/,
@@ -36,14 +36,29 @@ const FAMILIES: readonly Family[] = [
   { keys: /^disk_free_limit(?:\..*)?$/, way: 'use diskFreeLimit' },
   {
     keys: /^cluster_partition_handling(?:\..*)?$/,
-    way: 'leave it out, it depends on the version and the metadata store',
+    way: 'delete this line, the value depends on the version and the metadata store',
   },
   {
     keys: /^default_(?:user|pass|users|permissions|user_tags)(?:\..*)?$/,
     way: 'use administrator or addUser (users or applications in YAML)',
   },
   { keys: /^heartbeat$/, way: 'use heartbeatSeconds' },
-  { keys: /^management\.listener\..*$/, way: 'write management.tcp.port, or use tls' },
+  {
+    keys: /^management\.listener\.ip$/,
+    way: 'delete this line, the management UI listens on all addresses of its host',
+  },
+  {
+    keys: /^management\.listener\.port$/,
+    way: 'delete this line, or change the port with management.tcp.port, for HTTPS management.ssl.port',
+  },
+  {
+    keys: /^management\.listener\.ssl(?:_opts\..*)?$/,
+    way: 'delete this line, the management UI has HTTPS whenever the cluster has tls',
+  },
+  {
+    keys: /^management\.listener\..*$/,
+    way: 'delete this line, or use its equivalent that begins with management.tcp or management.ssl',
+  },
 ];
 
 /** The option behind each computed line that users can change. */
@@ -51,7 +66,7 @@ const OPTION_HINTS: Readonly<Record<string, string>> = {
   cluster_name: 'use name, which also names the hosts (needs TypeScript)',
   net_ticktime: 'use netTickTimeSeconds',
   'log.console.level': 'use logLevel',
-  'raft.wal_max_size_bytes': 'it is derived from memoryMiB, so change that',
+  'raft.wal_max_size_bytes': 'delete this line, the size follows from memoryMiB',
 };
 
 /** Settings that every cluster already behaves as if it had. */
@@ -76,6 +91,8 @@ const DATA_FOLDER = '/var/lib/rabbitmq';
 const DATA_KEY = /^(?:raft|stream)\.data_dir$/;
 const LOOPBACK = /^(?:127\.|localhost$|::1$)/;
 
+/** Keys of computed lines that decide whether clients need a certificate. Deleting one would admit more. */
+const VERIFICATION_KEY = /\.(?:verify|fail_if_no_peer_cert)$/;
 /** Keys of computed lines that follow from the option `tls`. */
 const TLS_KEY = /^(?:ssl_options|\w+\.ssl)\./;
 /** Keys whose values end with a listener's port, e.g. `listeners.ssl.default` or `management.ssl.port`. */
@@ -162,14 +179,14 @@ function assertWorkable(subject: ErrorSubject, { key, value }: RabbitMqSetting):
     throw new ValidationError(
       subject,
       `${key} must be below ${DATA_FOLDER}, got ${value}: messages there would be lost with the container; ` +
-        'leave it out',
+        'delete this line',
     );
   }
   if (key !== 'distribution.listener.interface' || !LOOPBACK.test(value)) return;
   throw new ValidationError(
     subject,
     `${key} must be an address that the host name resolves to, got ${value}: no deploy would reach the broker; ` +
-      'leave it out',
+      'delete this line',
   );
 }
 
@@ -210,11 +227,15 @@ function repeatsComputedSetting(
   if (ours === undefined && family === undefined) return false;
   const same = ours === undefined ? [...computed].find(([name]) => family?.keys.test(name)) : [key, ours];
   const other = same === undefined ? 'what the cluster computes' : `"${same.join(' = ')}"`;
-  const fixed = TLS_KEY.test(key)
-    ? 'it is derived from tls, so change that'
-    : 'leave the line out, it is fixed';
-  const way = family?.way ?? OPTION_HINTS[key] ?? fixed;
+  const way = family?.way ?? OPTION_HINTS[key] ?? adviseOnFixedKey(key);
   throw new ValidationError(subject, `${what} must not contradict ${other}, got "${key} = ${value}": ${way}`);
+}
+
+function adviseOnFixedKey(key: string): string {
+  if (!TLS_KEY.test(key)) return 'delete this line, the setting cannot be changed';
+  return VERIFICATION_KEY.test(key)
+    ? 'delete this line, tls.clientAuthority and tls.clientCertificates decide which clients are verified'
+    : 'delete this line, the option tls sets it';
 }
 
 /** Rejects a port that is taken: a broker that cannot open a listener does not start. */

@@ -128,7 +128,7 @@ export function assertOwnAddresses(
       rejected.add(key);
       problems.add(
         `${key} must work on all ${nodes.length} brokers, got ${host}, which is not an address of ${node.name}: it would not start; ` +
-          `write settings: { '${key}': (node) => \`\${node.address}${port}\` } (needs TypeScript), use 127.0.0.1, or leave the line out`,
+          `delete this line, use 127.0.0.1, or write settings: { '${key}': (node) => \`\${node.address}${port}\` } (needs TypeScript)`,
       );
     }
   }

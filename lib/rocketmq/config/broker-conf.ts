@@ -65,7 +65,7 @@ export interface BrokerConfig {
 export const METRICS_FIXES: Alternatives = Object.fromEntries(
   Object.keys(metricsProperties('', 0)).map((name) => [
     name,
-    'leave it out, metrics and watch set it (monitoring in YAML)',
+    'delete this line, metrics and watch set it (monitoring in YAML)',
   ]),
 );
 
@@ -80,8 +80,8 @@ const FIXES: Alternatives = {
   ...AUTHENTICATION_FIXES,
   ...METRICS_FIXES,
   initAuthenticationUser: 'use administrator',
-  flushCommitLogLeastPages: 'leave it out, since a power cut would lose more messages',
-  cleanFileForciblyEnable: 'leave it out, since a full disk would lose unconsumed messages',
+  flushCommitLogLeastPages: 'delete this line, since a power cut would lose more messages',
+  cleanFileForciblyEnable: 'delete this line, since a full disk would lose unconsumed messages',
   enableControllerMode: 'use replication',
   fileReservedTime: 'use retentionHours',
   autoCreateTopicEnable: "use topics: 'made-by-clients' (topicCreation in YAML)",

@@ -21,7 +21,7 @@ interface Rule {
   readonly value: RegExp;
   /** Follows `must not`. */
   readonly rule: string;
-  /** @default 'leave it out' */
+  /** @default 'delete this line' */
   readonly fix?: string;
   /** @default it holds for every cluster */
   readonly holds?: boolean;
@@ -57,7 +57,7 @@ export function checkBrokerRules(
   given: readonly GivenProperty[],
   facts: BrokerFacts,
 ): void {
-  for (const { name, value, rule, fix = 'leave it out', holds = true } of rules(given, facts)) {
+  for (const { name, value, rule, fix = 'delete this line', holds = true } of rules(given, facts)) {
     const found = given.find((each) => each.name === name && value.test(each.value));
     if (holds && found !== undefined)
       problems.add(`${found.source} must not ${rule}, got ${quoteProperty(found)}: ${fix}`);
@@ -80,7 +80,7 @@ export function brokerWarnings(given: readonly GivenProperty[], facts: BrokerFac
       .map(
         (each) =>
           `${quoteProperty(each)} lets a broker drop ${messages} that it cannot write when they are due, ` +
-          'such as on a full disk: leave it out',
+          'such as on a full disk: delete this line',
       ),
   );
   const size = numberOf(given, 'maxMessageSize', 0);
@@ -95,7 +95,7 @@ export function brokerWarnings(given: readonly GivenProperty[], facts: BrokerFac
   if (hours >= facts.retentionHours) {
     warnings.push(
       `timerRollWindowSlot is ${slots}, so a message with a delay of ${facts.retentionHours} hours may be ` +
-        'deleted before it is due: leave it out',
+        'deleted before it is due: delete this line',
     );
   }
   return warnings;
@@ -114,7 +114,7 @@ function rules(given: readonly GivenProperty[], facts: BrokerFacts): readonly Ru
       value: ON,
       holds: isElected || copies > 1,
       rule: "turn on DLedger, since a broker cannot run it beside the cluster's replication",
-      fix: "leave it out, since replication 'controllers' elects masters too",
+      fix: "delete this line, since replication 'controllers' elects masters too",
     },
     {
       name: 'enableControllerMode',
@@ -155,7 +155,7 @@ function rules(given: readonly GivenProperty[], facts: BrokerFacts): readonly Ru
       value: /^true$/i,
       holds: poolMiB > directMiB,
       rule: `ask for a pool of ${poolMiB} MiB, since a broker has ${directMiB} MiB for buffers`,
-      fix: 'leave it out, or raise memoryMiB.broker (memoryMiB in YAML)',
+      fix: 'delete this line, or raise memoryMiB.broker (memoryMiB in YAML)',
     },
     { name: 'timerWheelEnable', value: OFF, rule: timer },
     { name: 'timerStopEnqueue', value: ON, rule: timer },

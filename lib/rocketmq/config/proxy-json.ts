@@ -38,8 +38,8 @@ const FIXES: Alternatives = {
   enableTopicMessageTypeCheck: "use topics: 'declared' (topicCreation in YAML)",
   remotingAccessAddr: 'use sendRemotingClientsTo (needs TypeScript)',
   remotingListenPort: 'use remotingPort',
-  tlsKeyPath: 'use tls',
-  tlsCertPath: 'use tls',
+  tlsKeyPath: 'delete this line, the option tls sets it',
+  tlsCertPath: 'delete this line, the option tls sets it',
 };
 
 const CACHE_LIMITS = {

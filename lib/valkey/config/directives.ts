@@ -15,28 +15,42 @@ export interface Directive {
 }
 
 const NAME = /^[a-z][\w.-]*$/i;
+/** The word after `sentinel`, if a value follows it. A lone word might be a password. */
+const SENTINEL_OPTION = /^[a-z-]+(?= )/;
 /** Directives that add to each other. */
 const REPEATABLE = ['save', 'loadmodule', 'client-output-buffer-limit'];
 /** Directives that the replication depends on or that hold secrets, each with the fix to suggest. */
 const RESERVED_DIRECTIVES: readonly (readonly [RegExp, string])[] = [
   [/^requirepass$/, "use addUser('default', { password }) (in YAML, a user named default)"],
   [/^(?:user|aclfile)$/, 'use addUser and administrator (users in YAML)'],
-  [/^(?:master|primary)(?:auth|user)$/, 'use innerPassword'],
-  [/^(?:replicaof|replica-priority|replica-announced)$/, 'the sentinels choose the primary'],
-  [/^replica-read-only$/, 'a write to a replica is acknowledged and lost, so leave it out'],
+  [
+    /^(?:master|primary)(?:auth|user)$/,
+    'delete this line, the hosts log in to each other with innerPassword',
+  ],
+  [
+    /^(?:replicaof|replica-priority|replica-announced)$/,
+    'delete this line, the sentinels choose the primary',
+  ],
+  [/^replica-read-only$/, 'delete this line, a write to a replica is acknowledged and lost'],
   [
     /^(?:port|bind|replica-announce-(?:ip|port))$/,
-    'the hosts depend on it to reach each other, so leave it out',
+    'delete this line, each host gets its own address and ports',
   ],
-  [/^tls-(?:port|replication|cluster|auth-clients|.*-file(?:-pass)?|ca-cert-dir)$/, 'use tls'],
-  [/^(?:appendonly|appenddirname|dir)$/, 'a host that restarts needs its append-only file, so leave it out'],
-  [/^(?:daemonize|supervised|logfile|include)$/, 'the container runs the server and keeps its log'],
+  [
+    /^tls-(?:port|replication|cluster|auth-clients|.*-file(?:-pass)?|ca-cert-dir)$/,
+    'delete this line, the option tls sets it',
+  ],
+  [/^(?:appendonly|appenddirname|dir)$/, 'delete this line, a host that restarts needs its append-only file'],
+  [/^(?:daemonize|supervised|logfile)$/, 'delete this line, the container runs the server and keeps its log'],
   [
     /^rename-command$/,
     'sentinels need the commands, so restrict users with the commands option of addUser (users in YAML)',
   ],
-  [/^cluster-enabled$/, 'a replication has no shards'],
-  [/^sentinel$/, 'these lines are for servers, so use downAfterMilliseconds'],
+  [/^include$/, 'replace this line with the lines of that file'],
+  [/^cluster-enabled$/, 'delete this line, a replication has no shards'],
+  [/^sentinel down-after-milliseconds$/, 'use downAfterMilliseconds'],
+  [/^sentinel failover-timeout$/, 'delete this line, the timeout follows from downAfterMilliseconds'],
+  [/^sentinel(?: |$)/, 'delete this line, the replication configures its own sentinels'],
 ];
 /** Lines with those names that are allowed, because they match what the library sets. */
 const REDUNDANT_LINES = [
@@ -146,9 +160,11 @@ function directive(subject: ErrorSubject, written: string, value: string): Direc
 
 /** Errors for reserved directives never include the value, which may be a password. */
 function requireUnreserved(subject: ErrorSubject, { name, value }: Directive): Directive {
-  const [, fix] = RESERVED_DIRECTIVES.find(([names]) => names.test(name)) ?? [];
+  const [option = ''] = name === 'sentinel' ? (SENTINEL_OPTION.exec(value.toLowerCase()) ?? []) : [];
+  const setting = `${name} ${option}`.trim();
+  const [, fix] = RESERVED_DIRECTIVES.find(([names]) => names.test(setting)) ?? [];
   if (fix !== undefined)
-    throw new ValidationError(subject, `settings and extraLines must not set ${name}: ${fix}`);
+    throw new ValidationError(subject, `settings and extraLines must not set ${setting}: ${fix}`);
   assertExtraLines(subject, [`${name} ${value}`], () =>
     value === '' ? `${name} must have a value, got none: write "" for an empty one` : undefined,
   );

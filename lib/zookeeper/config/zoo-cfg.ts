@@ -61,16 +61,25 @@ const LARGEST_INT = 2 ** 31 - 1;
 
 /** Properties that only options set, and what to do instead. */
 const RESERVED_PROPERTIES: readonly (readonly [RegExp, string])[] = [
-  [/^(?:server\.|group|weight|peerType$|dynamicConfigFile$|oraclePath$)/, 'use hosts and addresses'],
-  [/^(?:secureC|c)lientPort(?:Address)?$/, `clients use port ${ZOOKEEPER_PORTS.clients}, also with tls`],
-  [/^data(?:Log)?Dir$/, `leave it out, the data is in ${HOME}`],
-  [/^(?:ssl\.keyStore\.|ssl\.authProvider$|client\.portUnification$)/, 'use tls'],
-  [/^(?:sslQuorum|portUnification)$/, 'use tls.betweenNodes'],
+  [
+    /^(?:server\.|group|weight|peerType$|dynamicConfigFile$|oraclePath$)/,
+    'delete this line, the ensemble lists its own hosts as members',
+  ],
+  [
+    /^(?:secureC|c)lientPort(?:Address)?$/,
+    `delete this line, clients use port ${ZOOKEEPER_PORTS.clients}, also with tls`,
+  ],
+  [/^data(?:Log)?Dir$/, `delete this line, the data is in ${HOME}`],
+  [
+    /^(?:ssl\.keyStore\.|ssl\.authProvider$|client\.portUnification$)/,
+    'delete this line, the option tls sets it',
+  ],
+  [/^(?:sslQuorum|portUnification)$/, 'delete this line, the option tls.betweenNodes sets it'],
   [/^(?:sessionRequireClientSASLAuth$|enforce\.auth\.)/, 'use anonymousClients'],
   [/^(?:superUser|skipACL$)/, 'use administrator'],
-  [/^forceSync$/, 'leave it out, an acknowledged write must be on disk'],
-  [/^leaderServes$/, 'leave it out, a deploy asks the leader whether it is ready'],
-  [/^electionAlg$/, 'leave it out, ZooKeeper has only one'],
+  [/^forceSync$/, 'delete this line, an acknowledged write must be on disk'],
+  [/^leaderServes$/, 'delete this line, a deploy asks the leader whether it is ready'],
+  [/^electionAlg$/, 'delete this line, ZooKeeper has only one'],
 ];
 /** Lines with those names that match what applies anyway, unless an option sets the name. */
 const REDUNDANT_LINES = [

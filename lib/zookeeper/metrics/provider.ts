@@ -16,7 +16,9 @@ const PROVIDER = {
 };
 /** A busy member queues a million samples by default, in the heap that its znodes need. */
 const DEFAULTS = { 'metricsProvider.maxQueueSize': 10_000 };
-const FIXES = Object.fromEntries(Object.keys(PROVIDER).map((name) => [name, 'leave it out, watch sets it']));
+const FIXES = Object.fromEntries(
+  Object.keys(PROVIDER).map((name) => [name, 'delete this line, watch sets it']),
+);
 /** The provider has a thousand series, and gives their names no prefix. */
 const KEPT = [
   'jvm_(info|memory_.*|gc_.*)',

@@ -7,8 +7,8 @@ describe('an extra line that contradicts ours', () => {
 
   it.each([
     ['extraGlobalLines', 'maxconn 9', 'it is the sum of the listeners, use maxConnections of those'],
-    ['extraGlobalLines', 'user root', 'remove it, this setting cannot be changed'],
-    ['extraGlobalLines', 'stats socket /tmp/a', 'remove it, this setting cannot be changed'],
+    ['extraGlobalLines', 'user root', 'delete this line, the setting cannot be changed'],
+    ['extraGlobalLines', 'stats socket /tmp/a', 'delete this line, the setting cannot be changed'],
     ['extraDefaultsLines', 'retries 9', 'write it in extraLines of a listener'],
   ] as const)('in %s names the option to use: %s', (prop, line, way) => {
     expect(render({ [prop]: [line] })).toThrow(`got "${line}": ${way}`);
@@ -19,8 +19,8 @@ describe('an extra line that contradicts ours', () => {
     ['balance first', 'use balance'],
     ['timeout client 5s', 'use timeouts.clientSeconds'],
     ['server a 10.0.0.1:5672', 'servers are the nodes of the target'],
-    ['mode http', 'remove it, this setting cannot be changed'],
-    ['no option clitcpka', 'remove it, this setting cannot be changed'],
+    ['mode http', 'delete this line, the setting cannot be changed'],
+    ['no option clitcpka', 'delete this line, the setting cannot be changed'],
   ])('of a listener names the option to use: %s', (line, way) => {
     expect(() => renderHaproxy(withListener({ extraLines: [line] }))).toThrow(`got "${line}": ${way}`);
   });

@@ -86,7 +86,7 @@ describe('renderKeepalived', () => {
     [
       'a state, which nothing sets',
       { extraLines: ['state MASTER'] },
-      /: remove it, this setting cannot be changed$/,
+      /: delete this line, the setting cannot be changed$/,
     ],
   ];
 

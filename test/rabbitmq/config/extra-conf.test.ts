@@ -81,7 +81,7 @@ describe('renderExtraConf', () => {
     ['cluster_name = other', 'use name, which also names the hosts'],
     ['vm_memory_high_watermark.relative = 0.5', 'use memoryMiB or memoryWatermark'],
     ['disk_free_limit.absolute = 1GB', 'use diskFreeLimit'],
-    ['log.file = a.log', 'leave the line out, it is fixed'],
+    ['log.file = a.log', 'delete this line, the setting cannot be changed'],
   ])('says what sets "%s" instead', (line, way) => {
     expect(extra(line)).toThrow(`got "${line}": ${way}`);
   });

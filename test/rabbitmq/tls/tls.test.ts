@@ -211,8 +211,8 @@ describe('the option tls', () => {
   });
 
   it.each([
-    ['ssl_options.certfile = /certs/mq.pem', 'it is derived from tls, so change that'],
-    ['ssl_options.cacertfile = /certs/ca.pem', 'use tls.clientAuthority, or leave it out'],
+    ['ssl_options.certfile = /certs/mq.pem', 'delete this line, the option tls sets it'],
+    ['ssl_options.cacertfile = /certs/ca.pem', 'delete this line, and set tls.clientAuthority'],
     ['listeners.ssl.default = 127.0.0.1:5671', 'other hosts must reach AMQP over TLS'],
   ])('rejects the line %s', (line, message) => {
     expect(placing({ tls: { ...tls, plain: false }, extraLines: [line] })).toThrow(message);

@@ -28,3 +28,15 @@ export function distinctPorts(ports: readonly PortSpec[]): readonly PortSpec[] {
   const keys = ports.map(({ protocol, from, to, audience }) => [protocol, from, to, audience].join(' '));
   return ports.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);
 }
+
+/** The manual's names for the ports whose own names, which deployments store, would not be understood. */
+const DISPLAY_NAMES: ReadonlyMap<string, string> = new Map([
+  ['founding', 'bootstrap'],
+  ['quorum', 'replication'],
+  ['votes', 'sentinel'],
+]);
+
+/** Returns the name of a port for an error or a diagram. */
+export function displayNameOf({ name }: Pick<PortSpec, 'name'>): string {
+  return DISPLAY_NAMES.get(name) ?? name;
+}

@@ -7,14 +7,19 @@ const MAX_PROBLEM_CHARACTERS = 500;
 
 /** An error with several problems. It keeps them separate for an enclosing collector. */
 class ProblemList extends ValidationError {
-  public constructor(
-    subject: ErrorSubject,
-    public readonly problems: readonly string[],
-  ) {
+  /** Private, because Node prints the properties of an error after its message. */
+  readonly #problems: readonly string[];
+
+  public constructor(subject: ErrorSubject, problems: readonly string[]) {
     const shown = problems.slice(0, MAX_SHOWN_PROBLEMS).map((problem) => `- ${shortenProblem(problem)}`);
     const more =
       problems.length > MAX_SHOWN_PROBLEMS ? [`and ${problems.length - MAX_SHOWN_PROBLEMS} more`] : [];
     super(subject, [`${problems.length} problems:`, ...shown, ...more].join('\n  '));
+    this.#problems = problems;
+  }
+
+  public get problems(): readonly string[] {
+    return this.#problems;
   }
 }
 

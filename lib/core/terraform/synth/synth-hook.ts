@@ -5,7 +5,7 @@
 import { IResolveContext, Lazy, TerraformElement, TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { join } from 'node:path';
-import { ValidationError } from '../../model/errors';
+import { locateFailedValidations } from './failed-validations';
 
 type AfterSynth = (folder: string, stack: TerraformStack) => void;
 
@@ -41,8 +41,7 @@ export const hookSynth = oncePer((stack: TerraformStack) => {
         const folder = join(session.outdir, session.manifest.forStack(stack).workingDirectory);
         for (const step of hook.after) step(folder, stack);
       } catch (error) {
-        // The trace of a synth names no line of the user's program.
-        if (error instanceof ValidationError) error.stack = String(error);
+        locateFailedValidations(stack, error);
         throw error;
       } finally {
         delete hook.outdir;
