@@ -9,7 +9,7 @@ import { frugalImages } from '../../test/e2e/support/test-images';
 
 const PREFIX = 'e2e-current';
 const SUBNET = '172.30.78.0/24';
-const BROKER = { name: 'orders-1', address: '172.29.1.11' };
+const BROKER = { name: 'rabbitmq-1', address: '172.29.1.11' };
 const CONNECTIONS = 3000;
 
 const deployment = new Deployment({ prefix: `${PREFIX}-stack`, subnet: SUBNET });

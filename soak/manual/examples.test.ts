@@ -20,12 +20,12 @@ afterEach(() => deployment.remove());
 
 it('RabbitMQ: delays, dead-letters, shovels and federates messages', async () => {
   expect(await deployment.deployPage('rabbitmq')).toMatch(
-    /orders is healthy[^]*far is healthy|far is healthy[^]*orders is/,
+    /rabbitmq is healthy[^]*far is healthy|far is healthy[^]*rabbitmq is/,
   );
   const list = (group: string): Promise<string> =>
     deployment.cli(group, 'rabbitmqctl', 'list_queues', 'name', 'messages');
-  await expect.poll(() => list('orders'), WAIT).toContain('federation: events');
-  const connection = new Connection(await deployment.connect('orders', 'administrator'));
+  await expect.poll(() => list('rabbitmq'), WAIT).toContain('federation: events');
+  const connection = new Connection(await deployment.connect('rabbitmq', 'administrator'));
   const publisher = connection.createPublisher({ confirm: true });
   const sent = { 'wait-10s': 1, audit: 2, billing: 1 };
   for (const [routingKey, count] of Object.entries(sent))
@@ -39,10 +39,12 @@ it('RabbitMQ: delays, dead-letters, shovels and federates messages', async () =>
   await connection.close();
 
   for (const line of [/^due\s+1$/m, /^failed\s+1$/m, /^incoming\s+2$/m])
-    await expect.poll(() => list('orders'), WAIT).toMatch(line);
+    await expect.poll(() => list('rabbitmq'), WAIT).toMatch(line);
   for (const line of [/^audit\s+2$/m, /^copies\s+3$/m])
     await expect.poll(() => list('far'), WAIT).toMatch(line);
-  expect(await deployment.cli('orders', 'rabbitmqctl', 'environment')).toContain('{consumer_timeout,600000}');
+  expect(await deployment.cli('rabbitmq', 'rabbitmqctl', 'environment')).toContain(
+    '{consumer_timeout,600000}',
+  );
 });
 
 it('Kafka: takes a large message, and mirrors all partitions', async () => {

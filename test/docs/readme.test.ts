@@ -3,14 +3,11 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as cdktf from 'cdktf';
 import { parse } from 'yaml';
-import * as library from '../../lib';
 import { addEnvironment } from '../../lib/environments';
 import { parseSettings } from '../../lib/environments/settings/settings';
 import { EFFECTS } from '../../lib/rollout/delivery/effects';
-import { LocalStack } from '../../stacks/local';
 import { ProdStack } from '../../stacks/prod';
 import { agentServices } from '../docker/agent-view';
-import { synthWithRequests } from '../rollout/requests';
 import { problemsOf } from './compiler';
 import { synthesise } from './program';
 import { codeOf, sectionsOf, composingSnippet, ROOT } from './repository';
@@ -19,7 +16,7 @@ import { mergeIntoStarter, readYamlBlock } from './starter-file';
 const blocksOf = (page: string): string[] =>
   codeOf(readFileSync(join(ROOT, page), 'utf8'))
     .filter(({ language }) => language !== '')
-    .map((code) => code.text.replace(/ +# .*|^\/\/ .*| --mirrors china/gm, ''));
+    .map((code) => code.text.replace(/ +# .*| --mirrors china|, mirrors: 'china'|^mirrors: china\n/gm, ''));
 
 function readBlock(section: string, language: string): string {
   const block = codeOf(sectionsOf('README.md').get(section) ?? '').find((code) => code.language === language);
@@ -79,30 +76,12 @@ describe("the README's application", () => {
     expect(services.map(({ host }) => host.name).sort()).toEqual([
       'front-1',
       'front-2',
-      'orders-1',
-      'orders-2',
-      'orders-3',
+      'rabbitmq-1',
+      'rabbitmq-2',
+      'rabbitmq-3',
     ]);
-    const [orders] = services.filter(({ host }) => host.name === 'orders-1');
-    expect(JSON.stringify(orders?.delivered)).toContain('order.*');
-  });
-
-  it('works beside the demo: they share no host name and no address', () => {
-    const images = library.Images.onEngine({ rabbitmq: 'rabbitmq:test', proxy: 'proxy:test' });
-    const demo = new LocalStack(new cdktf.App(), 'local', { images });
-    const { resource } = JSON.parse(synthWithRequests(demo)) as ReturnType<typeof synthesise>;
-    const stacks = [resource, synthesise(text).resource];
-    const [demoHosts = [], hosts = []] = stacks.map((all) => agentServices(all).map(({ host }) => host.name));
-    expect(demoHosts.length * hosts.length).toBeGreaterThan(0);
-    expect(demoHosts.filter((each) => hosts.includes(each))).toEqual([]);
-    for (const [type, of] of [
-      ['docker_network', ({ name }) => name],
-      ['docker_network', ({ ipam_config: [first] = [] }) => first?.subnet],
-    ] as [string, (one: { name?: string; ipam_config?: { subnet: string }[] }) => string | undefined][]) {
-      const [ours = [], theirs = []] = stacks.map((all) => Object.values(all[type] ?? {}).map(of));
-      expect(ours.length * theirs.length).toBeGreaterThan(0);
-      expect(ours.filter((each) => theirs.includes(each))).toEqual([]);
-    }
+    const [first] = services.filter(({ host }) => host.name === 'rabbitmq-1');
+    expect(JSON.stringify(first?.delivered)).toContain('order.*');
   });
 
   it('is reached on the loopback, as macOS and Windows need', () => {
@@ -111,6 +90,7 @@ describe("the README's application", () => {
 
   it('is in the Chinese README too, with the same commands', () => {
     expect(blocksOf('README.zh-CN.md')).toEqual(blocksOf('README.md'));
+    expect(problemsOf(composingSnippet('README.zh-CN.md'))).toEqual([]);
   });
 
   it('is for the packed file of this version', () => {

@@ -96,12 +96,12 @@ export function readTutorial(title: string): readonly string[] {
     .flatMap(({ language, text }) => (language === 'sh' ? text.trim().split('\n') : text));
 }
 
-/** Returns the one complete program of a page. The README's gets the lines of its first screen. */
+/** Returns the one complete program of a page. */
 export function composingSnippet(page = 'README.md'): string {
   const blocks = codeOf(readFileSync(join(ROOT, page), 'utf8')).filter(({ language }) => language === 'ts');
   const [only, ...others] = blocks.filter(isApplication);
   if (only === undefined || others.length > 0) throw new Error(`${page} must show one application`);
-  return only.text.replace(/^\/\/ Put the six lines .*\n/m, () => blocks[0]?.text ?? '');
+  return only.text;
 }
 
 /** The README's application in `subnet`, with outputs in the place of its published port and its summary. */
@@ -109,7 +109,7 @@ export function readmeProgramIn(subnet: string): string {
   return composingSnippet()
     .replace('App, ', 'App, TerraformOutput, ')
     .replace("'messaging'", "'local'")
-    .replace("'docker')", `'docker', { subnet: '${subnet}' })`)
+    .replace("{ removalPolicy: 'delete' }", `{ subnet: '${subnet}' }`)
     .replace(
       /^platform\.publish.*\n.*DeploySummary.*/m,
       `new TerraformOutput(stack, 'address', { value: pair.endpoint('amqp') });
@@ -127,12 +127,13 @@ export function rowsOf(page: string, firstColumn: string): Record<string, string
   });
 }
 
-/** Reads the three commands with which the README begins a project. */
+/** Reads the three commands with which the README begins a project, with the manual's placeholder for a URL. */
 export function firstCommands(): readonly [install: string, init: string, deploy: string] {
-  const blocks = codeOf(readFileSync(join(ROOT, 'README.md'), 'utf8'));
-  const text =
-    blocks.find((code) => code.language === 'sh' && code.text.startsWith('npm install'))?.text ?? '';
-  const [install, init, deploy, ...others] = text.trim().split('\n');
+  const [block] = codeOf(readFileSync(join(ROOT, 'README.md'), 'utf8')).filter(
+    ({ language }) => language === 'sh',
+  );
+  const text = block?.text.replace('"git+file://$OLDPWD"', 'git+URL-OF-THIS-REPOSITORY') ?? '';
+  const [install, init, deploy, ...others] = text.match(/^np[mx] .*/gm) ?? [];
   if (install === undefined || init === undefined || deploy === undefined || others.length > 0)
     throw new Error(`the README must begin a project with three commands, got: ${text}`);
   return [install, init, deploy];

@@ -59,7 +59,7 @@ it('a block that compiles but is rejected at synth is noticed', () => {
 });
 
 describe.each([
-  { page: 'docs/rabbitmq.md', hosts: ['orders-1', 'orders-2', 'orders-3'], user: 'shop' },
+  { page: 'docs/rabbitmq.md', hosts: ['rabbitmq-1', 'rabbitmq-2', 'rabbitmq-3'], user: 'shop' },
   { page: 'docs/rocketmq.md', hosts: ['mq-1', 'mq-2', 'mq-3'], user: 'shop' },
   { page: 'docs/kafka.md', hosts: ['kafka-1', 'kafka-2', 'kafka-3'], user: 'shop' },
   { page: 'docs/zookeeper.md', hosts: ['zookeeper-1', 'zookeeper-2', 'zookeeper-3'], user: 'hbase' },

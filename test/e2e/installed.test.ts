@@ -12,7 +12,7 @@ const project = new EmptyProject();
 /** The README's application, with one broker and with names and addresses that are unique to this test. */
 function application(): string {
   return readmeProgramIn(SUBNET)
-    .replace("'orders'", `'${PREFIX}-orders'`)
+    .replace("'rabbitmq'", `'${PREFIX}-orders'`)
     .replace("'front'", `'${PREFIX}-front'`)
     .replace('hosts: 3', 'hosts: 1')
     .replace('{ subnet', `{ networkName: '${PREFIX}-network', subnet`);

@@ -173,9 +173,9 @@ describe('an application in another project', () => {
     expect(services.map(({ host }) => host.name).sort()).toEqual([
       'front-1',
       'front-2',
-      'orders-1',
-      'orders-2',
-      'orders-3',
+      'rabbitmq-1',
+      'rabbitmq-2',
+      'rabbitmq-3',
     ]);
     expect(Object.keys(resource['docker_network'] ?? {})).toHaveLength(1);
     for (const { scriptTexts } of services) {
