@@ -18,7 +18,7 @@ export interface Tools {
 export const NEWEST: Tools = { node: 26, npm: 12 };
 
 /** All other programs on the PATH. There is no compiler, make or Python among them. */
-const PROGRAMS = ['sh', 'env', 'git', 'basename', 'sed', 'uname', 'docker', 'script', 'stty'];
+const PROGRAMS = ['sh', 'env', 'git', 'basename', 'mkdir', 'sed', 'uname', 'docker', 'script', 'stty'];
 /** Matches the environment variables that this machine needs to reach the registries. */
 const NETWORK = /^(?:(?:https?|no)_proxy|NODE_EXTRA_CA_CERTS|SSL_CERT_(?:FILE|DIR))$/i;
 export const NOBODY = 65_534;

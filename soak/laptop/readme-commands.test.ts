@@ -162,6 +162,7 @@ describe.each(READMES)('%s', (page) => {
     .map(({ kind, text }) => ({ kind, text: text.replace(MIRRORS, '') }));
   let laptop: Laptop;
   let reader: Reader;
+  let hasFailed = false;
 
   beforeAll(async () => {
     laptop = await Laptop.create(NEWEST);
@@ -170,6 +171,14 @@ describe.each(READMES)('%s', (page) => {
   });
 
   afterAll(() => reader.remove());
+
+  // Each step builds on those before it.
+  beforeEach(({ skip, onTestFailed }) => {
+    skip(hasFailed);
+    onTestFailed(() => {
+      hasFailed = true;
+    });
+  });
 
   it('starts with OpenTofu alone, and no variable that names it', async () => {
     const line = 'command -v terraform; command -v tofu; echo "${TERRAFORM_BINARY_NAME-unset}"';

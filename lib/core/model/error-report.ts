@@ -18,8 +18,13 @@ const TOOL_FRAME = /[( ]node:|[\\/]node_modules[\\/](?:cdkt[fn]|constructs|tsx)[
 const SYNTH_FRAME = /\.(?:synth|fullSynth|synthHcl) \(.*[\\/]node_modules[\\/]cdkt[fn][\\/]/;
 /** Node's default for `Error.stackTraceLimit`. */
 const MAX_FRAMES = 10;
+/** A subject is a path, and up to three parts that each follow `: `. */
+const MAX_SUBJECT_PARTS = 4;
 
-const creations = new WeakMap<ConstructLike, Trace>();
+/** For each construct, the calls that created it and its parts, by their subjects in errors. */
+const creations = new WeakMap<ConstructLike, Map<string, Trace>>();
+/** The newest construct with each path. */
+const constructs = new Map<string, WeakRef<ConstructLike>>();
 const printable = new WeakSet<Error>();
 let isMonitoring = false;
 
@@ -34,25 +39,56 @@ export function captureTrace(): Trace {
   return trace;
 }
 
-/** Records where the program creates `construct`, for problems that only a synth finds. The first call counts. */
-export function recordCreation(construct: ConstructLike): void {
-  if (!creations.has(construct)) creations.set(construct, captureTrace());
+/**
+ * Records the current call, for problems that only a synth finds. The first call for a subject counts.
+ * @param subject a construct, or a part of one, such as `shop/mq: queue "jobs"`
+ */
+export function recordCreation(subject: ConstructLike | string): void {
+  if (typeof subject === 'string') {
+    const owner = findOwner(subject);
+    const traces = owner && creations.get(owner);
+    if (traces?.has(subject) === false) traces.set(subject, captureTrace());
+  } else if (!creations.has(subject)) {
+    const { path } = subject.node;
+    creations.set(subject, new Map([[path, captureTrace()]]));
+    constructs.set(path, new WeakRef(subject));
+  }
 }
 
 /**
- * Lists the frames of the user's program for an error about `construct`. During a synth, they lead to the
- * call that created it or its nearest scope, since the line with `app.synth()` helps nobody.
+ * Lists the frames of the user's program for an error. During a synth, they lead to the call that created
+ * the subject of `message`, or else the nearest scope of `construct`, and not to `app.synth()`.
  */
-export function listProgramFrames(trace: Trace, construct?: ConstructLike): readonly string[] {
-  const creation = SYNTH_FRAME.test(String(trace.stack)) ? findCreation(construct) : undefined;
+export function listProgramFrames(
+  trace: Trace,
+  message: string,
+  construct?: ConstructLike,
+): readonly string[] {
+  const creation = isInSynth(trace) ? findCreation(message, findOwner(message) ?? construct) : undefined;
   return String((creation ?? trace).stack)
     .split('\n')
     .filter((line) => PROGRAM_FRAME.test(line) && !TOOL_FRAME.test(line) && !line.includes(LIBRARY_PREFIX))
     .slice(0, MAX_FRAMES);
 }
 
-function findCreation(construct: ConstructLike | undefined): Trace | undefined {
-  return construct && (creations.get(construct) ?? findCreation(construct.node.scope));
+function isInSynth({ stack }: Trace): boolean {
+  return SYNTH_FRAME.test(String(stack));
+}
+
+/** Finds the construct with whose path a subject or message begins. */
+function findOwner(text: string): ConstructLike | undefined {
+  return constructs.get(text.split(': ', 1)[0] ?? '')?.deref();
+}
+
+function findCreation(message: string, construct: ConstructLike | undefined): Trace | undefined {
+  if (construct === undefined) return undefined;
+  const traces = creations.get(construct);
+  const parts = message.split(': ', MAX_SUBJECT_PARTS);
+  const subjects = parts.map((_, index) => parts.slice(0, parts.length - index).join(': '));
+  const found = [...subjects, construct.node.path]
+    .map((subject) => traces?.get(subject))
+    .find((trace) => trace !== undefined && !isInSynth(trace));
+  return found ?? findCreation(message, construct.node.scope);
 }
 
 /**

@@ -8,7 +8,7 @@ export type ErrorSubject = string | { readonly node: { readonly path: string } }
 /**
  * Thrown for invalid input, at construction or at synth. The message has the form `<subject>: <rule>, got
  * <value>: <fix>`. Its `stack` has only the frames of your program. At synth, they lead to the call that
- * created the construct.
+ * created the subject.
  */
 export class ValidationError extends Error {
   public override readonly name = 'ValidationError';
@@ -28,7 +28,7 @@ export class ValidationError extends Error {
       // cdktf would append the origin of each token to an error that is thrown while it resolves tokens.
       message: { get: () => message, set: () => undefined },
       stack: {
-        get: () => (stack ??= [String(this), ...listProgramFrames(trace, construct)].join('\n')),
+        get: () => (stack ??= [String(this), ...listProgramFrames(trace, message, construct)].join('\n')),
         set: (value: string) => (stack = value),
       },
     });

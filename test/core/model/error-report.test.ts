@@ -68,18 +68,27 @@ describe('a mistake that ends the program is printed once, with its line', () =>
   it('in the validations of a synth, at the line of each construct', async () => {
     const result = await runProgram('validations.mts', [
       CLUSTER,
-      "mq.addQueue('jobs', { vhost: 'missing' });",
-      "const other = new brokers.RabbitMqCluster(stack, 'other', { platform });",
-      "other.node.addValidation({ validate: () => ['two\\n  lines', 'two\\n  lines'] });",
+      "const other = new brokers.RabbitMqCluster(stack, 'other', { platform, hosts: 1 });",
+      "other.addUser('app', { password: brokers.Secret.fromKms('app') });",
+      "mq.node.addValidation({ validate: () => ['two\\n  lines', 'two\\n  lines'] });",
     ]);
     expect(linesOf(result)).toEqual([
-      expect.stringMatching(/^ValidationError: shop\/mq.*missing/),
-      'at validations.mts:6',
-      'ValidationError: shop/other: two',
+      expect.stringMatching(/^ValidationError: shop\/docker\/other: .*KMS secret "app"/),
+      'at validations.mts:7',
+      'ValidationError: shop/mq: two',
       '  lines',
-      'at validations.mts:8',
+      'at validations.mts:6',
     ]);
     expect(result.code).toBe(1);
+  });
+
+  it('in a declaration that only a synth can check, at the line of its method', async () => {
+    const shovel = "mq.addShovel('move', { source: { queue: 'missing' }, destination: { queue: 'jobs' } });";
+    const result = await runProgram('declaration.mts', [CLUSTER, "mq.addQueue('jobs');", shovel]);
+    expect(linesOf(result)).toEqual([
+      expect.stringMatching(/^ValidationError: shop\/mq: shovel "move": .*"missing" is not declared/),
+      'at declaration.mts:8',
+    ]);
   });
 
   it('in a lazy value, at the line of its construct', async () => {

@@ -7,7 +7,7 @@ const FAILED_VALIDATIONS = /^Validation failed with .*:(\n {2}\[[^]*)\n\nIf you 
 const ENTRY_START = /\n {2}\[(.+?)\] /;
 
 /**
- * Replaces the `stack` of such an error: each problem once, above the call that created its construct. Its
+ * Replaces the `stack` of such an error: each problem once, above the call that created its subject. Its
  * class and message stay as cdktf made them, for programs that catch it. Any other error is left alone.
  */
 export function locateFailedValidations(stack: TerraformStack, error: unknown): void {
@@ -20,7 +20,7 @@ export function locateFailedValidations(stack: TerraformStack, error: unknown): 
   const [, ...parts] = list.split(ENTRY_START);
   for (let index = 0; index < parts.length; index += 2) {
     const [path = '', problem = ''] = parts.slice(index, index + 2);
-    const frames = listProgramFrames(trace, constructs.get(path)).join('\n');
+    const frames = listProgramFrames(trace, problem, constructs.get(path)).join('\n');
     const hasPath = problem.startsWith(`${stack.node.path}/`) || problem.startsWith(`${path}: `);
     const problems = problemsByFrames.get(frames) ?? new Set();
     problemsByFrames.set(frames, problems.add(hasPath ? problem : `${path}: ${problem}`));
