@@ -29,7 +29,7 @@ describe('a KafkaCluster rejects', () => {
     [{ extraLines: ['zookeeper.connect=zk:2181'] }, 'controllers have replaced ZooKeeper'],
     [{ extraLines: ['ssl.keystore.password=hunter2'] }, 'must not hold a secret'],
     [{ extraLines: ['broker.id=0'] }, 'each host gets its own'],
-    [{ extraLines: ['listeners=PLAINTEXT://:9092'] }, 'use tls, sendClientsTo or published ports'],
+    [{ extraLines: ['listeners=PLAINTEXT://:9092'] }, 'listeners follow from tls, sendClientsTo'],
     [{ timeouts: 'slow' }, 'timeouts must be one of tolerant, fast, got "slow"'],
     [{ administrator: { saslPlain: true } }, 'saslPlain needs tls'],
     [{ settings: { 'min.insync.replicas': 1 } }, 'set it in the config of a topic'],

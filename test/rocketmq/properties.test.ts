@@ -45,7 +45,7 @@ describe('the lines of a broker.conf', () => {
     expect(synthesised(props)).toEqual(synthesised({}));
     expect(warningsOf(clusterOf(props))).toEqual([
       expect.stringContaining(
-        'ignores brokerName, brokerRole, namesrvAddr, rocketMQClusterName: remove them',
+        'ignores brokerName, brokerRole, namesrvAddr, rocketMQClusterName: delete these lines',
       ),
     ]);
   });

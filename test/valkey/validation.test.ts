@@ -28,7 +28,7 @@ describe('a ValkeyReplication rejects', () => {
     [{ settings: { 'replica-read-only': false } }, 'a write to a replica is acknowledged and lost'],
     [{ extraLines: ['slave-read-only no'] }, 'must not set replica-read-only'],
     [{ settings: { appendonly: false } }, 'a host that restarts needs its append-only file'],
-    [{ settings: { 'tls-key-file-pass': 'hunter2' } }, 'use tls'],
+    [{ settings: { 'tls-key-file-pass': 'hunter2' } }, 'the option tls sets it'],
     [{ settings: { hz: '10\nport 1' } }, 'must not contain control characters'],
     [{ settings: { hz: '@@secret:inner-password@@' } }, 'reserved marker'],
     [{ settings: { hz: [10] } }, 'settings.hz must be a string, a whole number, true or false, got a list'],

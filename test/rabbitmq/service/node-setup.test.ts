@@ -114,7 +114,7 @@ describe('settings', () => {
     [{ 'listeners.tcp.local': '127.0.0.1:5672' }, 'other hosts must reach a plain AMQP port'],
     [
       { 'listeners.ssl.1': '10.0.0.21:5671' },
-      "which is not an address of mq-2: it would not start; write settings: { 'listeners.ssl.1': (node) => `${node.address}:5671` }",
+      "which is not an address of mq-2: it would not start; delete this line, use 127.0.0.1, or write settings: { 'listeners.ssl.1': (node) => `${node.address}:5671` }",
     ],
     [{ 'distribution.listener.interface': '10.0.0.21' }, 'must work on all 3 brokers'],
     [{ 'prometheus.tcp.ip': '10.0.0.21' }, 'must work on all 3 brokers'],
