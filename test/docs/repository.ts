@@ -127,7 +127,7 @@ export function rowsOf(page: string, firstColumn: string): Record<string, string
   });
 }
 
-/** Reads the three commands with which the README begins a project, with the manual's placeholder for a URL. */
+/** Reads the README's three commands that begin a project, with the tutorial's placeholder for a URL. */
 export function firstCommands(): readonly [install: string, init: string, deploy: string] {
   const [block] = codeOf(readFileSync(join(ROOT, 'README.md'), 'utf8')).filter(
     ({ language }) => language === 'sh',

@@ -1,4 +1,4 @@
-/** Finds the line of the user's program that an error is about, and prints the error if nothing catches it. */
+/** Finds the line of the user's program that an error is about, and prints an uncaught error. */
 import { resolve, sep } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 
