@@ -14,11 +14,10 @@ import {
 } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { renderLicenses } from './bundled-licenses.mjs';
 import { embedBindings } from './embed-bindings.mjs';
 
-process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+process.chdir(dirname(import.meta.dirname));
 /** Written after a successful build. */
 const STAMP = 'dist/.compiled';
 const { include } = createRequire(import.meta.url)('../tsconfig.json');
@@ -53,7 +52,9 @@ async function compile(force) {
     if (isStray && !path.startsWith('node_modules')) rmSync(join('dist', path));
   }
   embedBindings();
-  await bundleAgents();
+  const { bundleLibraries } = await import('./bundle-libraries.mts');
+  const bundled = [...(await bundleAgents()), ...(await bundleLibraries())];
+  writeFileSync('dist/LICENSES.txt', renderLicenses(bundled));
   (await import('./lazy-index.mjs')).writeLazyIndex('lib/index.ts', 'dist/lib/index.js');
   cpSync('lib', 'dist/lib', { recursive: true, filter: (path) => !path.endsWith('.ts') });
   if (IS_PACKAGE) return 0;
@@ -90,7 +91,7 @@ async function bundleAgents() {
     // Without it, Node.js would load the copy as an ES module in a project with "type": "module".
     writeFileSync(join('dist', dirname(agent), 'package.json'), '{ "type": "commonjs" }\n');
   }
-  writeFileSync('dist/LICENSES.txt', renderLicenses(modules));
+  return modules;
 }
 
 // If this script changed, rebuild everything: its previous version may have overwritten compiler output.

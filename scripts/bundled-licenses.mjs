@@ -1,5 +1,5 @@
 // @ts-check
-// Collects the licences of the npm packages that are bundled into the agents.
+// Collects the licences of the npm packages that are bundled into the agents and the library.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -13,7 +13,7 @@ const LICENSE_FILE = /^(?:licen[cs]e|notice|copying)/i;
 export function renderLicenses(modules) {
   const folders = new Set(modules.flatMap((path) => PACKAGE_FOLDER.exec(path)?.[0] ?? []));
   const sections = [...new Set([...folders].map(renderSection))].sort();
-  return `${['The agents in dist/lib/*/agent/main.js contain these npm packages.', ...sections].join('\n\n')}\n`;
+  return `${['The code in dist/lib and dist/bundled contains these npm packages.', ...sections].join('\n\n')}\n`;
 }
 
 /** @param {string} folder */
@@ -23,7 +23,7 @@ function renderSection(folder) {
   /** @type {{ name: string, version: string, license?: string }} */
   const { name, version, license = 'not declared' } = JSON.parse(read('package.json'));
   const files = readdirSync(folder).filter((file) => LICENSE_FILE.test(file));
-  const source = `https://www.npmjs.com/package/${name}/v/${version}`;
+  const source = `https://www.npmjs.com/package/${name}/v/${version.replace(/^v/, '')}`;
   const heading = `== ${name} ${version} ==\nLicence: ${license}\nSource: ${source}`;
   return [heading, ...files.sort().map(read)].join('\n\n');
 }

@@ -1,9 +1,8 @@
 // The folders that setup writes to. All are under `.setup/`, which is never committed.
 import { mkdirSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-export const ROOT = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+export const ROOT = dirname(dirname(import.meta.dirname));
 export const SETUP = join(ROOT, '.setup');
 export const WORK = join(SETUP, 'work');
 export const LOGS = join(SETUP, 'logs');

@@ -17,7 +17,13 @@ export function writeProject() {
     return `import * as ${name} from '${path}';\nexport { ${name} };\n`;
   });
   writeFileSync(module, lines.join(''));
-  const compilerOptions = { module: 'node16', lib: ['es2022'], types: [], strict: true, skipLibCheck: true };
+  const compilerOptions = {
+    module: 'nodenext',
+    lib: ['esnext'],
+    types: [],
+    strict: true,
+    skipLibCheck: true,
+  };
   writeFileSync(tsconfig, JSON.stringify({ compilerOptions, files: [module] }));
   return { folder, module, tsconfig };
 }

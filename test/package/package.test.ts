@@ -3,13 +3,14 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { renderGrafanaOverview } from '../../lib/monitoring/export/grafana-dashboard';
 import { agentRequests, agentServices } from '../docker/agent-view';
 import { Resources } from '../docker/fixture';
 import { composingSnippet, linksOf, ROOT } from '../docs/repository';
 import { below, EmptyProject, PEERS } from './empty-project';
 
 const execute = promisify(execFile);
-/** The files of the package besides `dist/lib`, `docs`, `images` and `examples`. */
+/** The files of the package besides the code in `dist`, `docs`, `images` and `examples`. */
 const TOP_FILES = [
   'CHANGELOG.md',
   'CONTRIBUTING.md',
@@ -24,7 +25,7 @@ const TOP_FILES = [
 /** The examples that use this package. The others are clients, which need libraries of their own. */
 const EXAMPLE_STACKS = below(join(ROOT, 'examples')).filter(
   (path) =>
-    path.endsWith('.ts') &&
+    /\.m?ts$/.test(path) &&
     readFileSync(join(ROOT, 'examples', path), 'utf8').includes("from 'cdktf-brokers"),
 );
 
@@ -45,7 +46,7 @@ function sourceOf(path: string): string {
 describe('the packed files', () => {
   it('are the library, the images, the examples and the manual, and nothing else', () => {
     const others = below(installed).filter(
-      (path) => !/^(?:dist\/lib|dist\/node_modules|docs|images|examples)\//.test(path),
+      (path) => !/^(?:dist\/(?:lib|bundled|node_modules)|docs|images|examples)\//.test(path),
     );
     expect(others.sort()).toEqual(TOP_FILES);
   });
@@ -123,6 +124,29 @@ describe('the packed files', () => {
   });
 });
 
+describe('the bundled libraries', () => {
+  it.each(['@grafana/grafana-foundation-sdk', 'tar-stream'])(
+    '%s is not installed, and has its licence',
+    (name) => {
+      expect(project.has(name)).toBe(false);
+      expect(readFileSync(join(installed, 'dist/LICENSES.txt'), 'utf8')).toContain(`\n== ${name} `);
+    },
+  );
+
+  it('render the dashboard of the sources, and write an archive that tar reads', () => {
+    const archive = join(project.directory, 'bundled.tar');
+    const program = `require('./images/tar-file').writeTar(process.argv[1], [{ name: 'a', content: 'packed' }]);
+      process.stdout.write(require('./monitoring/export/grafana-dashboard').renderGrafanaOverview('prod', ['mq']));`;
+    const dashboard = execFileSync(process.execPath, ['--eval', program, archive], {
+      cwd: join(installed, 'dist/lib'),
+      env: {},
+      encoding: 'utf8',
+    });
+    expect(dashboard).toBe(renderGrafanaOverview('prod', ['mq']));
+    expect(execFileSync('tar', ['-xOf', archive, 'a'], { encoding: 'utf8' })).toBe('packed');
+  });
+});
+
 describe('an application in another project', () => {
   beforeAll(async () => {
     writeFileSync(join(project.directory, 'app.cts'), composingSnippet());
@@ -153,6 +177,7 @@ describe('an application in another project', () => {
     const options = {
       module: 'node16',
       noEmit: true,
+      allowImportingTsExtensions: true,
       types: ['node'],
       typeRoots: [join(ROOT, 'node_modules', '@types')],
     };
