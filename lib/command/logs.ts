@@ -2,13 +2,15 @@ import { Command, InvalidArgumentError } from 'commander';
 import { omitUndefined } from '../core/model/options/options';
 import { runAgent } from '../rollout/stack/stack-agents';
 import { Project } from './project/project';
+import { parseTime } from './typed-time';
 import { command, requireKnownName, wholeNumber } from './usage';
 
 const LINES = { last: 200, since: 100_000 };
 const UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+const EXPECTED = 'Expected a duration such as 15m or 2h, or a past time such as 2026-12-24T03:00.';
 const MORE = `Prints the logs of all services of the host, merged by time, including containers that have
-exited. Times are in UTC. On Alibaba Cloud, each request returns at most the last 100 kB per
-service.
+exited. It prints times in UTC, and reads --since in local time unless you give a zone. On
+Alibaba Cloud, each request returns at most the last 100 kB per service.
 
 On the machine itself, use:
   Docker        docker logs HOST, or for a published port e.g. docker logs front.amqp.port-5672
@@ -59,10 +61,8 @@ export function logsCommand(): Command {
 
 function secondsSince(text: string): number {
   const [, count, unit = ''] = /^(\d+)([smhd])$/.exec(text) ?? [];
-  const ago = /^\d{4}-\d\d-\d\d/.test(text) ? (Date.now() - Date.parse(text)) / 1000 : NaN;
-  const seconds = count === undefined ? Math.ceil(ago) : Number(count) * (UNITS[unit] ?? 1);
+  if (count !== undefined && Number(count) > 0) return Number(count) * (UNITS[unit] ?? 1);
+  const seconds = Math.ceil(Date.now() / 1000 - parseTime(text, EXPECTED).from);
   if (seconds > 0) return seconds;
-  throw new InvalidArgumentError(
-    'Expected a duration such as 15m or 2h, or a past time such as 2026-12-24T03:00.',
-  );
+  throw new InvalidArgumentError(EXPECTED);
 }

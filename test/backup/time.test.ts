@@ -1,5 +1,6 @@
-import { parseAt, TimeSpan } from '../../lib/command/backup/backup-time';
+import { parseAt } from '../../lib/command/backup/backup-time';
 import { timeOf } from '../../lib/command/backup/stored-backups';
+import { TimeSpan } from '../../lib/command/typed-time';
 
 const NOW = new Date('2026-12-29T20:00:00Z');
 
@@ -40,14 +41,17 @@ describe('the value of --at', () => {
     expect(parseAt(text)).toEqual(at);
   });
 
-  it.each(['2026-02-31 18:00', '2026-02-29', '2026-13-24 18:00', '24:00', '8:60', '8:00+15'])(
+  it.each(['2026-02-31 18:00', '2026-02-29', '2026-13-24 18:00', '24:00', '8:60'])(
     '%s does not exist',
     (text) => {
       expect(() => parseAt(text)).toThrow('no such date or time');
     },
   );
 
-  it.each(['yesterday', '', 'Z', '+0800', '2026-12', '2026-12-29 18', '18:00 CST'])('is not %j', (text) => {
-    expect(() => parseAt(text)).toThrow('Expected an id from "backup list"');
-  });
+  it.each(['yesterday', '', 'Z', '+0800', '2026-12', '2026-12-29 18', '18:00 CST', '8:00+15'])(
+    'is not %j',
+    (text) => {
+      expect(() => parseAt(text)).toThrow('Expected an id from "backup list"');
+    },
+  );
 });

@@ -2,8 +2,9 @@
 import { BACKUP_FORMAT } from '../../core/model/product/backup';
 import { isFuture } from '../../rollout/operator/backup/backup-status';
 import { StoredBackup } from '../../rollout/operator/backup/stored-backup';
+import { TimeSpan } from '../typed-time';
 import { UsageError } from '../usage';
-import { BackupSelector, TimeSpan } from './backup-time';
+import { BackupSelector } from './backup-time';
 import { backupLine, clusterOf, timeOf } from './stored-backups';
 
 /** Says which backup is wanted. */
