@@ -61,12 +61,6 @@ function applicationIn(bytes: Buffer): Pick<PluginArchive, 'name' | 'series'> {
     ({ path }) => !path.startsWith(`${folder}/`) || path.split('/').includes('..'),
   );
   if (outside !== undefined) throw new Error(`it has ${JSON.stringify(outside.path)} outside ${folder}`);
-  const [, releases = ''] =
-    REQUIREMENTS.exec(
-      description
-        .read()
-        .toString()
-        .replace(/^\s*%.*$/gm, ''),
-    ) ?? [];
+  const [, releases = ''] = REQUIREMENTS.exec(description.content.toString().replace(/^\s*%.*$/gm, '')) ?? [];
   return { name, series: [...new Set(releases.match(/(?<=")\d+\.\d+/g))] };
 }

@@ -50,10 +50,13 @@ describe('CommunityPlugin', () => {
   });
 
   const whole = zipOf({ [APP]: application() });
+  const stored = zipOf({ [APP]: application(), 'later-1.0.0/ebin/later.beam': 'FOR1' }, false);
   it.each<[string | Buffer, string]>([
     ['<html>Not Found</html>', 'it is not a ZIP archive, or is truncated'],
     [whole.subarray(0, -30), 'it is not a ZIP archive, or is truncated'],
     [whole.subarray(5), 'it is damaged'],
+    [Buffer.from(stored.toString('latin1').replace('FOR1', 'FOR2'), 'latin1'), 'it is damaged'],
+    [zipOf({ [APP]: '', 'later-1.0.0/a': Buffer.alloc(65 * 1024 ** 2) }), 'unpacks to more than 64 MiB'],
     [zipOf({ 'later-main/src/later.erl': '' }), 'it has no NAME-VERSION/ebin/NAME.app'],
     [zipOf({ [APP]: '', 'rabbit-4.3.6/a': '' }), 'it has "rabbit-4.3.6/a" outside later-1.0.0'],
     [zipOf({ [APP]: '', 'later-1.0.0/../a': '' }), 'outside later-1.0.0'],
