@@ -93,7 +93,7 @@ function emptyFolder(root: string, name: string): CommandOptions & { readonly cw
 
 /** Adds the benchmark's prefix to the names of the stack, its cluster, and the installed package's images. */
 function rename(project: string): void {
-  rewrite(join(project, 'main.ts'), /'(messaging|rabbitmq)'/g, `'${PREFIX}$1'`);
+  rewrite(join(project, 'main.mts'), /'(messaging|rabbitmq)'/g, `'${PREFIX}$1'`);
   const library = join(project, 'node_modules/cdktf-brokers/dist/lib');
   for (const file of readdirSync(library, { recursive: true, encoding: 'utf8' }))
     if (/\.c?js$/.test(file))

@@ -1,7 +1,7 @@
 import { exec } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -69,6 +69,11 @@ function createProject(files: Readonly<Record<string, string>> = {}): string {
   return folder;
 }
 
+function addSetting(file: string, setting: string): void {
+  if (file.endsWith('.json')) writeFileSync(file, readFileSync(file, 'utf8').replace('{', `{${setting},`));
+  else appendFileSync(file, `${setting}\n`);
+}
+
 beforeAll(async () => {
   upstream = (await run(work, 'npm config get registry')).trim().replace(/\/$/, '');
   await run(ROOT, `npm pack --silent --ignore-scripts --pack-destination ${work}`);
@@ -121,9 +126,12 @@ describe.each([
   it('installs from a registry, stays the only package manager after init, prints commands that run, and deploys', async () => {
     const folder = createProject(settings);
     const call = (command: string): Promise<string> => run(folder, `${manager} ${command}`, variables);
+    await call('add cdktf-brokers');
+    const printed = await call('cdktf-brokers init');
+    for (const [, file = '', setting = ''] of printed.matchAll(/# Add to (\S+): (.*)/g))
+      addSetting(file, setting);
     for (const command of [
-      'add cdktf-brokers',
-      'cdktf-brokers init',
+      ...(printed.match(/\badd .*@.*/g) ?? []),
       'install --frozen-lockfile',
       'cdktf synth',
     ])
@@ -131,7 +139,7 @@ describe.each([
     expect(readdirSync(folder).filter((name) => name.includes('lock'))).toEqual([
       expect.stringContaining(manager),
     ]);
-    writeFileSync(join(folder, 'main.ts'), PROGRAM);
+    writeFileSync(join(folder, 'main.mts'), PROGRAM);
     try {
       await must('docker', 'network', 'create', '--subnet', SUBNET, 'e2e-managers-taken');
       const failure = await call('cdktf deploy --auto-approve').catch(String);

@@ -130,7 +130,7 @@ describe('the rest of the tutorial', () => {
 
   it('adds a queue without a restart, as the diff says', async () => {
     const [line = '', diff = '', deploy = '', list = ''] = readTutorial('Change the cluster');
-    const main = join(folder, 'main.ts');
+    const main = join(folder, 'main.mts');
     writeFileSync(main, readFileSync(main, 'utf8').replace('app.synth();', `${line}$&`));
     const started = await listStartTimes();
     expect(await run(diff)).toMatch(/invoices[^]*reconfigures without a restart[^]*to destroy/);

@@ -11,11 +11,8 @@ const app = new App();
 new TerraformResource(new TerraformStack(app, 'small'), 'data', { terraformResourceType: 'terraform_data' });
 app.synth();
 `;
-/**
- * The command that `init` ran before it added an npm override. Without install scripts, the CLI has no
- * node-pty.
- */
-const EARLIER_INSTALL = 'npm install --save-dev --ignore-scripts cdktf-cli@0.21 tsx@4';
+/** Without install scripts, the CLI has no node-pty. */
+const BARE_INSTALL = 'npm install --save-dev --ignore-scripts cdktf-cli@0.21';
 
 async function laptopWith(tools: Tools): Promise<Laptop> {
   const laptop = await Laptop.create(tools);
@@ -43,8 +40,8 @@ async function expectCliToWork(laptop: Laptop, folder: string): Promise<void> {
 
 // readme.test.ts tests the newest Node.js and npm.
 describe("the README's install and init, without a compiler", () => {
-  it('work with npm 10, in an empty folder below another project', async () => {
-    const laptop = await laptopWith({ node: 26, npm: 10 });
+  it('work with npm 11, in an empty folder below another project', async () => {
+    const laptop = await laptopWith({ node: 26, npm: 11 });
     const parent = await laptop.folder('parent', { 'package.json': '{ "overrides": { "ms": "2.1.3" } }' });
     const folder = await laptop.folder('parent/empty');
     await succeeding(laptop.run(folder, INSTALL));
@@ -66,12 +63,12 @@ describe("the README's install and init, without a compiler", () => {
   });
 });
 
-it("the manual's commands repair a project of an earlier init, with npm 10", async () => {
-  const laptop = await laptopWith({ node: 26, npm: 10 });
+it("the manual's commands repair a project whose CLI has no node-pty", async () => {
+  const laptop = await laptopWith({ node: 26, npm: 11 });
   const folder = await laptop.folder('earlier', {
     'cdktf.json': '{ "language": "typescript", "app": "true", "sendCrashReports": "false" }',
   });
-  await succeeding(laptop.run(folder, EARLIER_INSTALL));
+  await succeeding(laptop.run(folder, BARE_INSTALL));
   expect((await laptop.run(folder, 'npx cdktf synth')).output).toContain('pty.node');
   const section = sectionsOf('docs/composition.md').get('An existing project') ?? '';
   await succeeding(laptop.run(folder, codeOf(section).find(({ language }) => language === 'sh')?.text ?? ''));

@@ -94,8 +94,7 @@ export class EmptyProject {
       ['pack', '--silent', '--ignore-scripts', '--pack-destination', this.directory],
       { cwd: folder },
     );
-    // npm 10 runs `prepare` anyway, which may print lines before the file name.
-    return `./${stdout.trim().split('\n').at(-1) ?? ''}`;
+    return `./${stdout.trim()}`;
   }
 }
 

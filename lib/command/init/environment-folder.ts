@@ -2,6 +2,7 @@
 import { existsSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, parse, relative, resolve, sep } from 'node:path';
+import { PROGRAM_FILE } from './cdktf-cli';
 import { ENVIRONMENT, ENVIRONMENT_FOLDER } from './environment-starter';
 
 const PACKAGE = 'cdktf-brokers';
@@ -26,14 +27,14 @@ export function checkEnvironmentFolder(): readonly string[] {
     );
   if (files.length === 0) return [];
   return [
-    `main.ts also reads ${files.join(', ')} in ${ENVIRONMENT_FOLDER}. Move any file that is not for ${PACKAGE}.`,
+    `${PROGRAM_FILE} also reads ${files.join(', ')} in ${ENVIRONMENT_FOLDER}. Move any file that is not for ${PACKAGE}.`,
   ];
 }
 
 /** Returns the path from the folder of environments to the installed JSON schema. */
 export function findSchema(): string {
   // A link in node_modules survives an upgrade, unlike its target. Yarn's Plug'n'Play has no such link.
-  const linked = (createRequire(resolve('main.ts')).resolve.paths(PACKAGE) ?? [])
+  const linked = (createRequire(resolve(PROGRAM_FILE)).resolve.paths(PACKAGE) ?? [])
     .map((folder) => join(folder, PACKAGE, SCHEMA))
     .find((path) => existsSync(path));
   return relative(ENVIRONMENT_FOLDER, linked ?? join(__dirname, '../../../..', SCHEMA)).replaceAll(sep, '/');

@@ -1,5 +1,4 @@
 /** Finds the package manager of a project, so that `init` adds no second lock file. */
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readSetting } from './project-settings';
@@ -33,12 +32,4 @@ export function findPackageManager(root = process.cwd()): PackageManager | undef
   // A member of a workspace may repeat the field.
   const above = dirname(root) === root ? undefined : findPackageManager(dirname(root));
   return above?.name === name ? above : found;
-}
-
-/** @throws Error if the package manager does not start */
-export function readMajorVersion({ name, root }: PackageManager): number {
-  const { stdout } = spawnSync(`${name} --version`, { shell: true, encoding: 'utf8' });
-  const [major] = /^\d+(?=\.)/m.exec(stdout) ?? [];
-  if (major !== undefined) return Number(major);
-  throw new Error(`The project in ${root} uses ${name}, but "${name} --version" fails. Install ${name}.`);
 }

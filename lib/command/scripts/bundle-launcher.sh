@@ -20,6 +20,7 @@ fi
 
 export PATH="$own/bin:$PWD/node_modules/.bin:$PATH" BROKERS_BUNDLE="$own/images"
 export TERRAFORM_BINARY_NAME=terraform CHECKPOINT_DISABLE=1 DISABLE_VERSION_CHECK=1
+export NODE_OPTIONS="--max-old-space-size=4096 --no-experimental-webstorage ${NODE_OPTIONS:-}"
 if [ -d "$own/providers" ]; then
   # Terraform splits this variable as a shell does. A plugin cache would keep links into this folder.
   providers=$(printf %s "$own/providers" | sed 's/["\\]/\\&/g')

@@ -19,6 +19,7 @@ import { codeOf, ROOT, sectionsOf } from '../../docs/repository';
 
 const PTY = '@cdktf/node-pty-prebuilt-multiarch';
 const REPLACEMENT = 'npm:@lydell/node-pty@1.1.0';
+const NODE_OPTIONS = '--max-old-space-size=4096 --no-experimental-webstorage';
 const NPM = execFileSync('sh', ['-c', 'command -v npm'], { encoding: 'utf8' }).trim();
 /** Records `npm install` instead of running it. Passes other commands to the real npm. */
 const FAKE_NPM = `#!/bin/sh
@@ -26,12 +27,11 @@ const FAKE_NPM = `#!/bin/sh
 echo "$*" >>"$HOME/installs"
 `;
 
-/** Files of the two tools, whose CLI runs `program`. */
+/** Files of a cdktf-cli that runs `program`. */
 function tools(program: string, version = '0.21.0'): Readonly<Record<string, string>> {
   return {
     'node_modules/cdktf-cli/package.json': JSON.stringify({ version }),
     'node_modules/cdktf-cli/bundle/bin/cdktf': program,
-    'node_modules/tsx/package.json': '{ "version": "4.20.0" }',
   };
 }
 const STARTS_AFTER_INSTALL = "require('node:fs').statSync(`${process.env.HOME}/installs`)";
@@ -66,6 +66,22 @@ class Folder {
     });
   }
 
+  /** Makes this checkout the installed package. */
+  public link(): void {
+    symlinkSync(ROOT, join(this.root, 'node_modules/cdktf-brokers'));
+    symlinkSync(join(ROOT, 'node_modules/cdktf'), join(this.root, 'node_modules/cdktf'));
+  }
+
+  /** Runs the app of `cdktf.json`. */
+  public synthesise(): SpawnSyncReturns<string> {
+    return spawnSync((JSON.parse(this.read('infra/cdktf.json')) as { readonly app: string }).app, {
+      shell: true,
+      cwd: join(this.root, 'infra'),
+      env: { PATH: join(this.root, 'bin') },
+      encoding: 'utf8',
+    });
+  }
+
   public read(path: string): string {
     return existsSync(join(this.root, path)) ? readFileSync(join(this.root, path), 'utf8') : '';
   }
@@ -74,15 +90,17 @@ class Folder {
 describe('cdktf-brokers init', () => {
   it('installs nothing if the CLI starts, prints the memory, and rejects a second run', () => {
     const folder = new Folder(tools(''));
-    expect(folder.init('kafka').stdout).toBe(`Wrote main.ts, which declares three hosts of kafka.
+    expect(folder.init('kafka').stdout)
+      .toBe(`Added node-options to ${folder.root}/.npmrc, so that cdktf prints no warning about localStorage.
+Wrote main.mts, which declares three hosts of kafka.
 They take up to 1.7 GiB of the Docker engine's memory; the option memoryMiB changes that.
 Next:
 
   npx cdktf deploy
   npx cdktf-brokers connect kafka --user app
 `);
-    expect(readdirSync(join(folder.root, 'infra')).sort()).toEqual(['.gitignore', 'cdktf.json', 'main.ts']);
-    expect(['installs', '.npmrc', 'package.json'].map((path) => folder.read(path))).toEqual(['', '', '{}']);
+    expect(readdirSync(join(folder.root, 'infra')).sort()).toEqual(['.gitignore', 'cdktf.json', 'main.mts']);
+    expect(['installs', 'package.json'].map((path) => folder.read(path))).toEqual(['', '{}']);
     expect(folder.init()).toMatchObject({
       status: 1,
       stderr: expect.stringContaining('already exists') as string,
@@ -135,21 +153,43 @@ Next:
   });
 
   it.each([
-    ['yarn', '1.22.22', 'yarn.lock', 'package.json'],
-    ['pnpm', '10.0.0', 'pnpm-lock.yaml', 'package.json'],
-    ['pnpm', '12.0.0', 'pnpm-lock.yaml', 'pnpm-workspace.yaml'],
-  ])('installs with %s %s in a project with %s, and overrides in %s', (name, version, lock, overrides) => {
-    const program = `#!/bin/sh\n[ "$1" = --version ] && echo ${version} || echo "${name} $*" >>"$HOME/installs"`;
-    const folder = new Folder({ ...tools(STARTS_AFTER_INSTALL), [lock]: '', [`bin/${name}`]: program });
-    expect(folder.init('--no-install').stdout).toContain(`# Add to ${join(folder.root, overrides)}`);
-    expect(folder.read(overrides)).not.toContain(REPLACEMENT);
-    rmSync(join(folder.root, 'infra'), { recursive: true });
-    mkdirSync(join(folder.root, 'infra'));
-    expect(folder.init().stderr).toBe('');
-    expect(folder.read('installs')).toMatch(
-      new RegExp(`^${name} add .* cdktf@0.21 constructs@10\n${name} add .*\n$`),
-    );
-    expect(folder.read(overrides)).toContain(REPLACEMENT);
+    ['yarn', 'yarn.lock', 'package.json', 'resolutions'],
+    ['pnpm', 'pnpm-lock.yaml', 'pnpm-workspace.yaml', 'overrides'],
+  ])('prints the steps for %s in a project with %s, and runs none', (name, lock, file, key) => {
+    const folder = new Folder({ [lock]: '' });
+    const { stdout } = folder.init();
+    expect(stdout).toContain(`Next:
+
+  # Add to ${join(folder.root, file)}: "${key}": {"${PTY}": "${REPLACEMENT}"}
+  ${name} add cdktf@0.21 constructs@10
+  ${name} add -D -E cdktf-cli@0.21 ${PTY}@${REPLACEMENT}
+  npx cdktf deploy`);
+    expect(['installs', 'package.json'].map((path) => folder.read(path))).toEqual(['', '{}']);
+  });
+
+  it.each([
+    ['docker', []],
+    ['alicloud', []],
+    ['ssh', ['--machines', '10.0.0.1,10.0.0.2,10.0.0.3']],
+  ])('writes a program for %s that Node.js runs without a loader or a warning', (platform, flags) => {
+    const folder = new Folder({ ...tools(''), 'package.json': '{ "type": "commonjs" }' });
+    folder.link();
+    folder.init('--platform', platform, ...flags);
+    expect(folder.synthesise()).toMatchObject({ status: 0, stderr: '' });
+    expect(folder.read('infra/cdktf.out/stacks/messaging/cdk.tf.json')).toContain('"rabbitmq-3"');
+  });
+
+  it("lets npm start the real CLI without a warning of Node's", () => {
+    const folder = new Folder(tools(''));
+    folder.init();
+    const cli = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
+    const { stdout, stderr } = spawnSync(NPM, ['exec', '--call', `node '${cli}' --version`], {
+      cwd: join(folder.root, 'infra'),
+      env: { HOME: folder.root, PATH: `${folder.root}/bin:/bin`, npm_config_update_notifier: 'false' },
+      encoding: 'utf8',
+    });
+    expect(stdout).toMatch(/^0\.21\./);
+    expect(stderr).not.toContain('Warning');
   });
 
   it.each(['terraform', 'tofu'])('writes no flag, and no advice if %s gets the providers', (program) => {
@@ -195,9 +235,12 @@ Next:
   });
 
   it.each([
-    ['fund=false', 'fund=false\nallow-git=root\n'],
-    ['allow-git = none\n', 'allow-git = none\n'],
-  ])('lets npm 12 install from the git URL again, unless .npmrc decides: %j', (before, after) => {
+    ['fund=false', `fund=false\nallow-git=root\nnode-options=${NODE_OPTIONS}\n`],
+    [
+      'allow-git = none\nnode-options=--inspect-port=0\n',
+      'allow-git = none\nnode-options=--inspect-port=0\n',
+    ],
+  ])('allows the git URL and sets the options of Node.js, unless .npmrc decides: %j', (before, after) => {
     const packages = {
       'node_modules/cdktf-brokers': { resolved: 'git+ssh://git@example.com/brokers.git#1a2b' },
     };
@@ -213,17 +256,11 @@ describe('cdktf-brokers init --yaml', () => {
 
   it('writes a project for Alibaba Cloud that synthesises the stack prod', () => {
     const folder = new Folder(tools(''));
-    symlinkSync(ROOT, join(folder.root, 'node_modules/cdktf-brokers'));
-    symlinkSync(join(ROOT, 'node_modules/cdktf'), join(folder.root, 'node_modules/cdktf'));
+    folder.link();
     expect(folder.init('--yaml').stdout).toContain('Next:\n\n  npx cdktf deploy prod\n');
     expect(folder.read(FILE)).toContain('$schema=../../node_modules/cdktf-brokers/environment.schema.json\n');
     expect(parse(folder.read(FILE))).not.toHaveProperty('mirrors');
-    // The program has no types, so Node.js runs it as it is.
-    execFileSync(process.execPath, ['--input-type=module'], {
-      input: folder.read('infra/main.ts'),
-      cwd: join(folder.root, 'infra'),
-      env: {},
-    });
+    expect(folder.synthesise().status).toBe(0);
     expect(folder.read('infra/cdktf.out/stacks/prod/cdk.tf.json')).toContain('"alicloud_instance"');
   });
 
@@ -240,7 +277,7 @@ describe('cdktf-brokers init --yaml', () => {
     expect(folder.read(join(dirname(FILE), schema))).toContain('"clusters"');
   });
 
-  it.each(['environments/prod.yaml', 'environments/prod.yml', 'environments', 'main.ts', 'cdktf.json'])(
+  it.each(['environments/prod.yaml', 'environments/prod.yml', 'environments', 'main.mts', 'cdktf.json'])(
     'changes nothing if %s exists',
     (path) => {
       const folder = new Folder({ [`infra/${path}`]: 'mine' });

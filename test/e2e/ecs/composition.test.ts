@@ -27,7 +27,7 @@ function readOutputs(stack: string): Outputs {
 }
 
 function editApp(from: string | RegExp, to: string): void {
-  const path = join(project.directory, 'main.ts');
+  const path = join(project.directory, 'main.mts');
   writeFileSync(path, readFileSync(path, 'utf8').replace(from, to));
 }
 
@@ -71,8 +71,7 @@ async function expectEmptyPlans(...stacks: readonly string[]): Promise<void> {
   for (const stack of stacks) {
     const output = await succeeding(project.cdktf('diff', stack));
     expect(output).toContain('No changes.');
-    // cdktf-cli causes this warning at each start.
-    expect(output.replace('ExperimentalWarning: localStorage', '')).not.toContain('Warning');
+    expect(output).not.toContain('Warning');
   }
 }
 
@@ -95,7 +94,7 @@ afterAll(async () => {
 });
 
 it("passes the example's unit tests in a new project", async () => {
-  const tests = run('npx', ['tsx', '--test', 'stacks.test.ts'], { cwd: project.directory });
+  const tests = run(process.execPath, ['--test', 'stacks.test.mts'], { cwd: project.directory });
   expect(await succeeding(tests)).toContain('pass 3');
 });
 

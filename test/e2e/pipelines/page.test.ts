@@ -34,7 +34,7 @@ function renderProgram(options = ''): string {
 /** Copies the project's files and the saved plan. The packages are in the parent folder. */
 function createClone(variables = {}): { cwd: string; env: NodeJS.ProcessEnv } {
   const cwd = mkdtempSync(join(installed.directory, 'job-'));
-  for (const name of ['main.ts', 'cdktf.json', 'plan'].filter((each) =>
+  for (const name of ['main.mts', 'cdktf.json', 'plan'].filter((each) =>
     existsSync(join(project.directory, each)),
   ))
     cpSync(join(project.directory, name), join(cwd, name), { recursive: true });
@@ -64,7 +64,7 @@ afterAll(async () => {
 
 describe('the page on pipelines', () => {
   it('moves a local state to a backend', async () => {
-    writeFileSync(join(project.directory, 'main.ts'), renderProgram());
+    writeFileSync(join(project.directory, 'main.mts'), renderProgram());
     await succeeding(run('sh', ['-ec', MIGRATE], { ...createClone(), cwd: project.directory }));
     expect(await succeeding(runJob(NIGHTLY))).toContain('No changes.');
   });
@@ -82,7 +82,7 @@ describe('the page on pipelines', () => {
   });
 
   it('resumes a job that was killed during a restart', async () => {
-    writeFileSync(join(project.directory, 'main.ts'), renderProgram('settings: { channel_max: 99 },'));
+    writeFileSync(join(project.directory, 'main.mts'), renderProgram('settings: { channel_max: 99 },'));
     expect(await succeeding(runJob(PLAN))).not.toContain('Check block');
     const job = spawn('sh', ['-ec', APPLY], { ...createClone(), detached: true });
     job.stdout.on('data', (chunk) => {

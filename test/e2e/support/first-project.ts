@@ -24,7 +24,7 @@ export function loginIn(uri: string): Login {
 /** Chooses Debian's builds for the machines of the project in `directory`, so that a deploy needs no registry. */
 export function allowDebianBuilds(directory: string): void {
   for (const [name, place, line] of [
-    ['main.ts', /(?<=(?:Ssh|Ecs)Platform\(\w+, '[\w-]+', \{)/g, " imageSource: 'debian',"],
+    ['main.mts', /(?<=(?:Ssh|Ecs)Platform\(\w+, '[\w-]+', \{)/g, " imageSource: 'debian',"],
     ['environments/prod.yaml', /^(?=clusters:)/m, 'imageSource: debian\n'],
   ] as const) {
     const file = join(directory, name);
@@ -52,7 +52,7 @@ export class FirstProject {
   public async init(edit: (program: string) => string, ...options: readonly string[]): Promise<string> {
     mkdirSync(this.directory);
     const output = await succeeding(this.brokers('init', this.product, ...options));
-    const program = join(this.directory, 'main.ts');
+    const program = join(this.directory, 'main.mts');
     writeFileSync(program, edit(readFileSync(program, 'utf8')));
     allowDebianBuilds(this.directory);
     return output;

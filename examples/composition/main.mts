@@ -1,5 +1,5 @@
 import { App } from 'cdktf';
-import { ApplicationStack, BrokerStack, NetworkStack } from './stacks';
+import { ApplicationStack, BrokerStack, NetworkStack } from './stacks.mts';
 
 const app = new App();
 const { network } = new NetworkStack(app, 'network', process.env['CIDR'] ?? '10.0.0.0/16');

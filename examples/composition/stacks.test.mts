@@ -2,7 +2,7 @@
 import { TerraformStack, Testing } from 'cdktf';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ApplicationStack, BrokerStack, NetworkStack } from './stacks';
+import { ApplicationStack, BrokerStack, NetworkStack } from './stacks.mts';
 
 function createStacks(...applications: readonly string[]): readonly [BrokerStack, ...TerraformStack[]] {
   const app = Testing.app();
