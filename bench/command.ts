@@ -1,32 +1,17 @@
 /** Runs programs so that an interruption stops them and leaves time to clean up what they created. */
-import { spawn } from 'node:child_process';
+import { setMaxListeners } from 'node:events';
 import { constants } from 'node:os';
+import { stripVTControlCharacters } from 'node:util';
+import * as commands from '../scripts/command';
+import type { RunOptions } from '../scripts/setup/runner.mts';
 
-/** Time for a graceful shutdown after an interruption. */
-const GRACE_MILLISECONDS = 20_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const interruption = new AbortController();
+// Each running program listens.
+setMaxListeners(0, interruption.signal);
 
-const running = new Set<number>();
-let interruption: Interrupted | undefined;
-
-/** The exit code and output of a finished program. */
-export interface CommandResult {
-  readonly code: number;
-  readonly stdout: string;
-  /** Standard output and standard error, interleaved, without terminal colours. */
-  readonly output: string;
-}
-
-export interface CommandOptions {
-  readonly cwd?: string;
-  /** Added to the environment of this process. */
-  readonly env?: NodeJS.ProcessEnv;
-  /** Standard input. @default none */
-  readonly input?: string;
-  /** Called for each line of output as it arrives, without terminal colours. */
-  readonly onLine?: (line: string) => void;
-  /** The program is killed after this time. @default 600 */
-  readonly timeoutSeconds?: number;
+/** `env` is added to the environment of this process, and `timeoutSeconds` is 600 by default. */
+export interface CommandOptions extends RunOptions {
   /** Marks a cleanup command: it runs even after an interruption, and none stops it. @default false */
   readonly cleansUp?: boolean;
 }
@@ -55,19 +40,14 @@ export function watchSignals(): void {
   for (const signal of SIGNALS) {
     process.removeAllListeners(signal);
     process.on(signal, () => {
-      interruption ??= new Interrupted(signal);
-      const groups = [...running];
-      for (const group of groups) signalGroup(group, 'SIGTERM');
-      setTimeout(() => {
-        for (const group of groups.filter((each) => running.has(each))) signalGroup(group, 'SIGKILL');
-      }, GRACE_MILLISECONDS).unref();
+      interruption.abort(new Interrupted(signal));
     });
   }
 }
 
 /** @throws Interrupted after a signal */
 export function assertNotInterrupted(): void {
-  if (interruption !== undefined) throw interruption;
+  interruption.signal.throwIfAborted();
 }
 
 /**
@@ -77,55 +57,19 @@ export function assertNotInterrupted(): void {
 export async function run(
   program: string,
   args: readonly string[],
-  options: CommandOptions = {},
-): Promise<CommandResult> {
-  const { cleansUp = false, timeoutSeconds = 600 } = options;
-  if (!cleansUp) assertNotInterrupted();
-  const result = await new Promise<CommandResult>((resolve) => {
-    // Use a separate process group, so that the program's children are stopped with it and Ctrl-C reaches it
-    // only through this process.
-    const child = spawn(program, args, {
-      cwd: options.cwd,
-      env: { ...process.env, ...options.env },
-      stdio: 'pipe',
-      detached: true,
-    });
-    // A process that exits without reading its input reports the reason itself.
-    child.stdin.on('error', () => undefined).end(options.input);
-    const group = child.pid;
-    if (group !== undefined && !cleansUp) running.add(group);
-    const timer = setTimeout(() => {
-      if (group !== undefined) signalGroup(group, 'SIGKILL');
-    }, timeoutSeconds * 1000);
-    let stdout = '';
-    let output = '';
-    const end = (code: number): void => {
-      clearTimeout(timer);
-      if (group !== undefined) running.delete(group);
-      resolve({ code, stdout, output });
-    };
-    const collect = (): ((text: string) => void) => {
-      let rest = '';
-      return (text) => {
-        output += withoutColours(text);
-        const lines = (rest + text).split('\n');
-        rest = lines.pop() ?? '';
-        for (const line of lines) options.onLine?.(withoutColours(line));
-      };
-    };
-    child.stdout
-      .setEncoding('utf8')
-      .on('data', (text: string) => (stdout += text))
-      .on('data', collect());
-    child.stderr.setEncoding('utf8').on('data', collect());
-    child.on('error', () => {
-      end(127);
-    });
-    child.on('close', (code) => {
-      end(code ?? 1);
-    });
+  { cleansUp = false, env, onLine, ...options }: CommandOptions = {},
+): Promise<commands.CommandResult> {
+  const signal = cleansUp ? undefined : interruption.signal;
+  signal?.throwIfAborted();
+  const result = await commands.run(program, args, {
+    timeoutSeconds: 600,
+    ...options,
+    env: { ...process.env, ...env },
+    onLine: (line) => onLine?.(stripVTControlCharacters(line)),
+    detached: true,
+    signal,
   });
-  if (!cleansUp) assertNotInterrupted();
+  signal?.throwIfAborted();
   return result;
 }
 
@@ -144,31 +88,12 @@ export async function must(
   throw new BenchError(`${program} ${args[0] ?? ''} failed with exit code ${code}:\n${words}`);
 }
 
-/** Calls `probe` every 100 ms until it returns a value. @throws BenchError after `seconds` */
-export async function eventually<T>(
+/** Calls `probe` at a fixed interval until it returns a value. @throws Interrupted after a signal */
+export function eventually<T>(
   what: string,
   seconds: number,
   probe: () => Promise<T | undefined>,
+  everyMilliseconds = 100,
 ): Promise<T> {
-  const deadline = performance.now() + seconds * 1000;
-  for (;;) {
-    const answer = await probe();
-    if (answer !== undefined) return answer;
-    if (performance.now() > deadline) throw new BenchError(`${what}: not within ${seconds} s`);
-    await new Promise((resolve) => setTimeout(resolve, 100));
-    assertNotInterrupted();
-  }
-}
-
-function withoutColours(text: string): string {
-  // eslint-disable-next-line no-control-regex -- terminal colours begin with the escape character
-  return text.replace(/\u001b\[[0-9;]*[A-Za-z]/g, '');
-}
-
-function signalGroup(group: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(-group, signal);
-  } catch {
-    // The process group has already exited.
-  }
+  return commands.eventually(what, seconds, probe, everyMilliseconds, interruption);
 }

@@ -1,39 +1,18 @@
-import { spawn } from 'node:child_process';
+import { setTimeout } from 'node:timers/promises';
+import { type RunOptions, runProgram, type RunResult } from './setup/runner.mts';
 import { stretched } from './time-limit';
 
 /** The exit code and output of a finished process. */
-export interface CommandResult {
-  readonly code: number;
-  readonly stdout: string;
-  /** Standard output and standard error, interleaved, without terminal colours. */
-  readonly output: string;
-}
+export type CommandResult = Pick<RunResult, 'code' | 'stdout' | 'output'>;
 
 /** Runs a command to completion. A non-zero exit code does not throw. */
-export function run(
+export async function run(
   command: string,
   args: readonly string[],
-  options: { readonly cwd?: string; readonly env?: NodeJS.ProcessEnv; readonly input?: string } = {},
+  options?: RunOptions,
 ): Promise<CommandResult> {
-  const { input, ...others } = options;
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'], ...others });
-    // A process that exits early closes the pipe. Its exit code gives the reason.
-    child.stdin.on('error', () => undefined);
-    child.stdin.end(input);
-    let stdout = '';
-    let output = '';
-    child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      stdout += text;
-      output += text;
-    });
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (output += text));
-    child.on('error', reject);
-    child.on('close', (code) => {
-      // eslint-disable-next-line no-control-regex -- terminal colours begin with the escape character
-      resolve({ code: code ?? 1, stdout, output: output.replace(/\u001b\[[0-9;]*[A-Za-z]/g, '') });
-    });
-  });
+  const { code, stdout, output } = await runProgram(command, args, { input: '', ...options });
+  return { code, stdout, output };
 }
 
 /** Runs a command that must succeed and returns its standard output. */
@@ -50,12 +29,14 @@ const RAREST_MILLISECONDS = 1000;
  * Calls `probe` until it returns a value, for at most `seconds`, or longer on a busy machine. A probe that
  * throws is retried. The interval grows with the elapsed time to save CPU, which delays the result by 10%, or
  * 1 s at most.
+ * @param measured for a wait that is timed: keeps the interval, and ends the wait when its signal aborts
  */
 export async function eventually<T>(
   what: string,
   seconds: number,
   probe: () => Promise<T | undefined>,
   everyMilliseconds = 100,
+  measured?: { readonly signal: AbortSignal },
 ): Promise<T> {
   const started = Date.now();
   let limit = seconds;
@@ -67,9 +48,10 @@ export async function eventually<T>(
     } catch (error) {
       last = String(error);
     }
+    measured?.signal.throwIfAborted();
     limit = Math.max(limit, stretched(seconds));
     if (Date.now() > started + limit * 1000) throw new Error(`${what}: not within ${limit} s (${last})`);
     const pause = Math.max(everyMilliseconds, Math.min((Date.now() - started) / 10, RAREST_MILLISECONDS));
-    await new Promise((resolve) => setTimeout(resolve, pause));
+    await setTimeout(measured === undefined ? pause : everyMilliseconds);
   }
 }

@@ -2,10 +2,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { SETTINGS } from '../../lib/command/init/cdktf-cli';
 import { Hosts } from '../../test/e2e/recovery/hosts';
-import { assertNotInterrupted, must } from '../command';
+import { eventually, must } from '../command';
 import { CDKTF, skipProviderLock } from '../deployment';
 import { ROOT } from '../names';
 import { FullProduct } from './product';
@@ -25,18 +24,11 @@ export interface Access {
   readonly password: string;
 }
 
-/** Repeats `check` until it succeeds. @throws its last error after `seconds` */
+/** Repeats `check` until it succeeds. @throws Error with its last error after `seconds` */
 export async function retry<T>(check: () => Promise<T>, seconds = RECOVERY_SECONDS): Promise<T> {
-  const deadline = performance.now() + 1000 * seconds;
-  for (;;) {
-    try {
-      return await check();
-    } catch (error) {
-      assertNotInterrupted();
-      if (performance.now() > deadline) throw error;
-    }
-    await setTimeout(POLL_MILLISECONDS);
-  }
+  const probe = async (): Promise<[T]> => [await check()];
+  const [result] = await eventually('the check passes', seconds, probe, POLL_MILLISECONDS);
+  return result;
 }
 
 export class Cluster {

@@ -3,15 +3,12 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { accessSync, closeSync, constants, openSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { clearTimeout, setTimeout } from 'node:timers';
 import { LOGS, ROOT, made } from './paths.mjs';
 import { SetupError } from './report.mjs';
+import { hasGroups, runProgram, signalGroups } from './runner.mts';
 import { failedBeside } from './together.mjs';
 
 const SIGNALS = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };
-/** Time for a graceful shutdown of a program that timed out. */
-const GRACE_SECONDS = 10;
-const running = new Set();
 let interruptedBy;
 let hasDeathSignal;
 
@@ -45,57 +42,24 @@ export function which(program, path = process.env.PATH ?? '') {
  * - `input`: a string for standard input, which is otherwise empty
  * - `anyway`: keep running if another task of `together` fails, because stopping would leave work half done
  */
-export function run(program, args, options = {}) {
-  const { output = 'capture', input } = options;
+export async function run(program, args, options = {}) {
+  const { output = 'capture' } = options;
   const failure = options.anyway ? undefined : failedBeside();
-  if (failure?.aborted) return Promise.reject(failure.reason);
+  failure?.throwIfAborted();
   const log = output === 'capture' || output === 'inherit' ? undefined : openSync(logFile(output), 'a');
-  const sink = output === 'capture' ? 'pipe' : (log ?? 'inherit');
-  return new Promise((resolve, reject) => {
-    const [command, commandArgs] = boundToParent(program, args);
-    const child = spawn(command, commandArgs, {
-      cwd: options.cwd ?? ROOT,
-      env: { ...process.env, ...(program === 'docker' ? clientSettings(args[0]) : {}), ...options.env },
-      stdio: [input === undefined ? 'ignore' : 'pipe', sink, sink],
-      detached: true,
-    });
-    const result = { code: 127, stdout: '', stderr: '', timedOut: false };
-    const stop = () => {
-      result.timedOut = true;
-      signalGroup(child, 'SIGTERM');
-      setTimeout(() => running.has(child) && signalGroup(child, 'SIGKILL'), GRACE_SECONDS * 1000).unref();
-    };
-    const [whole, first] = [options.timeoutSeconds, options.firstOutputSeconds].map(
-      (seconds) => seconds && setTimeout(stop, seconds * 1000),
-    );
-    failure?.addEventListener('abort', stop);
-    const collect = (name) => {
-      const toLines = options.onLine && lineSplitter(options.onLine);
-      return (text) => {
-        result[name] += text;
-        clearTimeout(first);
-        toLines?.(text);
-      };
-    };
-    child.stdout?.setEncoding('utf8').on('data', collect('stdout'));
-    child.stderr?.setEncoding('utf8').on('data', collect('stderr'));
-    child.stdin?.on('error', () => undefined).end(input);
-    const end = (code) => {
-      clearTimeout(whole);
-      clearTimeout(first);
-      failure?.removeEventListener('abort', stop);
-      running.delete(child);
-      if (log !== undefined) closeSync(log);
-      if (interruptedBy !== undefined) return endWhenAlone();
-      if (failure?.aborted) reject(failure.reason);
-      else resolve({ ...result, code });
-    };
-    child.once('error', () => end(127));
-    child.once('spawn', () => {
-      running.add(child);
-      child.once('close', (code, signal) => end(code ?? (signal === null ? 1 : 128)));
-    });
+  const { code, stdout, stderr, timedOut } = await runProgram(...boundToParent(program, args), {
+    ...options,
+    cwd: options.cwd ?? ROOT,
+    env: { ...process.env, ...(program === 'docker' ? clientSettings(args[0]) : {}), ...options.env },
+    sink: output === 'capture' ? 'pipe' : (log ?? 'inherit'),
+    detached: true,
+    signal: failure,
   });
+  if (log !== undefined) closeSync(log);
+  // The caller must not go on while other programs are still stopping.
+  if (interruptedBy !== undefined) await new Promise(endWhenAlone);
+  failure?.throwIfAborted();
+  return { code, stdout, stderr, timedOut };
 }
 
 /**
@@ -121,15 +85,6 @@ export function converse(program, args, env, cwd = ROOT) {
     child.once('error', () => resolve(127));
     child.once('close', (code) => resolve(code ?? 1));
   });
-}
-
-function lineSplitter(onLine) {
-  let rest = '';
-  return (text) => {
-    const lines = (rest + text).split('\n');
-    rest = lines.pop();
-    lines.forEach(onLine);
-  };
 }
 
 /** Returns the log file of a program that is run with `output: name`. */
@@ -161,16 +116,8 @@ function boundToParent(program, args) {
   return hasDeathSignal ? [setpriv, [...options, program, ...args]] : [program, args];
 }
 
-function signalGroup(child, signal) {
-  try {
-    process.kill(-child.pid, signal);
-  } catch {
-    // The process group has already exited.
-  }
-}
-
 function endWhenAlone() {
-  if (running.size === 0) process.exit(SIGNALS[interruptedBy]);
+  if (!hasGroups()) process.exit(SIGNALS[interruptedBy]);
 }
 
 // The first signal stops the running programs gracefully. The second kills them.
@@ -178,8 +125,7 @@ for (const signal of Object.keys(SIGNALS)) {
   process.on(signal, () => {
     const again = interruptedBy !== undefined;
     interruptedBy = signal;
-    for (const child of running)
-      signalGroup(child, again ? 'SIGKILL' : signal === 'SIGINT' ? 'SIGINT' : 'SIGTERM');
+    signalGroups(again ? 'SIGKILL' : signal === 'SIGINT' ? 'SIGINT' : 'SIGTERM');
     endWhenAlone();
   });
 }
