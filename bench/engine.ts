@@ -87,7 +87,7 @@ function facts({ Image, Config, HostConfig, Mounts, NetworkSettings }: Inspected
     Object.entries({
       image: Image,
       hostname: Config.Hostname,
-      environment: [...Config.Env].sort(),
+      environment: Config.Env.toSorted(),
       entrypoint: Config.Entrypoint,
       'stop timeout': Config.StopTimeout,
       health: [Test.slice(1).join(' '), health],

@@ -56,7 +56,7 @@ export function writePlainContainers(stack: SynthesisedLocalStack, directory: st
   }
   // Brokers come first, because a proxy is not healthy without running servers.
   const isFirst = (group: AgentGroup): number => (group.joinedCommand === undefined ? 1 : 0);
-  for (const [index, group] of [...requests].sort((a, b) => isFirst(a) - isFirst(b)).entries()) {
+  for (const [index, group] of requests.toSorted((a, b) => isFirst(a) - isFirst(b)).entries()) {
     const root = join(directory, 'groups', String(index));
     writeWords(join(root, 'name'), [group.name]);
     writeWords(

@@ -1,5 +1,5 @@
 /** Measures plan time as the number of queues grows: for the first plan, and for adding one more queue. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from './command';
@@ -17,22 +17,18 @@ const APP = join(__dirname, 'plans-app.js');
 
 /** Measures the plans. Needs the Docker provider and a running engine, but creates nothing on it. */
 export async function measurePlans(say: (line: string) => void): Promise<Part> {
-  const directory = mkdtempSync(join(tmpdir(), 'brokers-bench-'));
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'brokers-bench-'));
   const first = new Map<number, number[]>([
     [FEWER, []],
     [MORE, []],
   ]);
   const oneMore: number[] = [];
-  try {
-    for (let round = 1; round <= ROUNDS; round++) {
-      for (const [queues, seconds] of first) seconds.push(await firstPlan(directory, queues));
-      oneMore.push(await planOfOneMore(directory, MORE));
-      say(
-        `  round ${round}: first plan ${first.get(MORE)?.at(-1)?.toFixed(1)} s, one queue more ${oneMore.at(-1)?.toFixed(1)} s`,
-      );
-    }
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
+  for (let round = 1; round <= ROUNDS; round++) {
+    for (const [queues, seconds] of first) seconds.push(await firstPlan(directory.path, queues));
+    oneMore.push(await planOfOneMore(directory.path, MORE));
+    say(
+      `  round ${round}: first plan ${first.get(MORE)?.at(-1)?.toFixed(1)} s, one queue more ${oneMore.at(-1)?.toFixed(1)} s`,
+    );
   }
   const [fewer = [], more = []] = first.values();
   return {

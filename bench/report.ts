@@ -1,4 +1,5 @@
 import { omitUndefined } from '../lib/core/model/options/options';
+import { alignColumns } from '../lib/core/model/text/columns';
 import { median } from './statistics';
 
 /** The values of one quantity, one per run. */
@@ -114,8 +115,5 @@ function verdict(figure: Figure): string {
 }
 
 function columns(rows: readonly (readonly string[])[]): string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows.map((row) =>
-    `  ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('   ')}`.trimEnd(),
-  );
+  return alignColumns(rows).map((line) => `  ${line}`);
 }

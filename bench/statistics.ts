@@ -3,7 +3,7 @@
  * @throws RangeError when `values` is empty
  */
 export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
+  const sorted = values.toSorted((a, b) => a - b);
   const [upper, lower] = [sorted[sorted.length >> 1], sorted[(sorted.length - 1) >> 1]];
   if (upper === undefined || lower === undefined) throw new RangeError('no values to take the median of');
   return (upper + lower) / 2;

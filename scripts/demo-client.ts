@@ -2,6 +2,7 @@
 // virtual IP and receives them again. The outputs of the stack come in on standard input, since a password in
 // an argument or in the environment could be read by others.
 import { readFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 import { Connection } from 'rabbitmq-client';
 
 const MESSAGES = 5000;
@@ -125,7 +126,7 @@ async function healthy(outputs: Outputs): Promise<readonly string[]> {
         });
       }
     }
-    await new Promise((resolve) => setTimeout(resolve, 500));
+    await pause(500);
   }
 }
 

@@ -1,6 +1,7 @@
 // Clients that publish and consume in the background. Standard input gives a stack's outputs and a file name,
 // and the clients run for as long as that file exists. Exits with 1 if a confirmed message did not arrive.
 import { existsSync, readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { Connection } from 'rabbitmq-client';
 
 const QUEUE = 'orders';
@@ -65,12 +66,12 @@ async function publish(
         await publisher.send({ routingKey: QUEUE, durable: true, messageId: id }, id);
         break;
       } catch {
-        await pause(100);
+        await setTimeout(100);
       }
     }
     confirmed.push(id);
     longest = Math.max(longest, performance.now() - started);
-    await pause(PAUSE_MILLISECONDS);
+    await setTimeout(PAUSE_MILLISECONDS);
   }
   await publisher.close();
   return { confirmed, longest };
@@ -82,12 +83,8 @@ async function missing(confirmed: readonly string[], received: ReadonlySet<unkno
   for (;;) {
     const left = confirmed.filter((id) => !received.has(id)).length;
     if (left === 0 || Date.now() > deadline) return left;
-    await pause(100);
+    await setTimeout(100);
   }
-}
-
-function pause(milliseconds: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }
 
 main().catch((error: unknown) => {

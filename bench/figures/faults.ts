@@ -124,7 +124,7 @@ function listWaits({ architecture, faults }: FaultRun): string {
 }
 
 function sortByWait(faults: readonly FaultWaits[]): readonly FaultWaits[] {
-  return [...faults].sort((one, other) => one.publisherSeconds - other.publisherSeconds);
+  return faults.toSorted((one, other) => one.publisherSeconds - other.publisherSeconds);
 }
 
 function formatSeconds(seconds: number): string {

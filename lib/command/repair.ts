@@ -43,7 +43,7 @@ export function repairCommand(): Command {
       const declares = declarationsAgents(stack.directory).length > 0;
       const groups = declares ? groupAgents(stack.directory) : project.groups(stack);
       // Clusters go first, since a proxy is healthy only while its servers are.
-      const agents = [...groups].sort(
+      const agents = groups.toSorted(
         (one, other) =>
           Number(one.request.driftCommand === undefined) - Number(other.request.driftCommand === undefined),
       );

@@ -52,8 +52,7 @@ function findOutermost(scope: Construct, key: string): Endpoint | undefined {
 
 function record(front: Construct, key: string, outer: Endpoint): void {
   const stack = TerraformStack.of(front);
-  const notes = ofStacks.get(stack) ?? new Map<string, Endpoint>();
-  ofStacks.set(stack, notes);
+  const notes = ofStacks.getOrInsertComputed(stack, () => new Map<string, Endpoint>());
   if (!notes.has(key)) notes.set(key, outer);
 }
 

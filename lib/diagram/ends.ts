@@ -71,7 +71,7 @@ export class LinkEndResolver {
   private add(address: string, { area, ...box }: DiagramNode): DiagramNode {
     const node = area === undefined || !this.within.has(area) ? box : { ...box, area };
     this.boxes.set(node.id, node);
-    this.byAddress.set(address, [...(this.byAddress.get(address) ?? []), node]);
+    this.byAddress.getOrInsert(address, []).push(node);
     return node;
   }
 

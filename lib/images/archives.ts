@@ -40,11 +40,9 @@ export class ImageArchives {
   public of(images: readonly TransferredImage[], architecture: string): Promise<ImageArchive> {
     const key = [architecture, ...images.map(({ name }) => name).sort()].join(' ');
     const path = this.reservePath();
-    const archive =
-      this.archives.get(key) ??
-      this.queue.take(async () => ({ path, names: await this.store.save(images, architecture, path) }));
-    this.archives.set(key, archive);
-    return archive;
+    return this.archives.getOrInsertComputed(key, () =>
+      this.queue.take(async () => ({ path, names: await this.store.save(images, architecture, path) })),
+    );
   }
 
   /** Returns the path for one more temporary archive. */

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -34,8 +34,8 @@ export async function buildDebianBase(
   const { name, suite, architecture, mirror } = base;
   await provideMmdebstrap(print);
   print(`building Debian ${suite} from ${mirror}`);
-  const folder = mkdtempSync(join(tmpdir(), 'brokers-debian-'));
-  const archive = join(folder, 'base.tar');
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'brokers-debian-'));
+  const archive = join(folder.path, 'base.tar');
   const deb = suite === DEBIAN_TESTING ? 'deb [check-valid-until=no]' : 'deb';
   const args = [
     ...['--variant=minbase', `--architectures=${architecture}`, `--keyring=${KEYRING}`],
@@ -44,16 +44,12 @@ export async function buildDebianBase(
     `${deb} ${mirror} ${suite}-updates main`,
     `${deb} ${mirror}-security ${suite}-security main`,
   ];
-  try {
-    await run('mmdebstrap', args, (reason) => explainBuildFailure(base, reason));
-    await engine.require(
-      ['import', `--platform=linux/${architecture}`, archive, name],
-      `${name} cannot be imported`,
-      { limitSeconds: IMPORT_SECONDS },
-    );
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  await run('mmdebstrap', args, (reason) => explainBuildFailure(base, reason));
+  await engine.require(
+    ['import', `--platform=linux/${architecture}`, archive, name],
+    `${name} cannot be imported`,
+    { limitSeconds: IMPORT_SECONDS },
+  );
 }
 
 /** Returns the error message, with its fix, for the last line of a failed mmdebstrap run. */

@@ -54,9 +54,7 @@ export class EngineStore implements IImageStore {
     if (image.pushCommand !== undefined) return pullPushed(this.engine, image, pulls, this.props.print);
     if (order !== undefined) {
       const key = `${name} ${architecture}`;
-      const built = this.built.get(key) ?? this.build(order, image, architecture);
-      this.built.set(key, built);
-      return built;
+      return this.built.getOrInsertComputed(key, () => this.build(order, image, architecture));
     }
     if (!(await hasImage(this.engine, name, architecture))) await this.pull(image, pulls);
     return withTag(name);
@@ -64,8 +62,10 @@ export class EngineStore implements IImageStore {
 
   private build(order: BuildSpec, { mirrors }: TransferredImage, architecture: string): Promise<string> {
     const key = JSON.stringify(mirrors);
-    const builder = this.builders.get(key) ?? new ImageBuilder(this.engine, { ...this.props, mirrors });
-    this.builders.set(key, builder);
+    const builder = this.builders.getOrInsertComputed(
+      key,
+      () => new ImageBuilder(this.engine, { ...this.props, mirrors }),
+    );
     return builder.provide(order, architecture);
   }
 

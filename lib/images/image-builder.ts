@@ -180,8 +180,7 @@ export class ImageBuilder {
     }
     const base = pulled ?? (await this.debian(order.debian ?? '', target));
     const programs = await this.programs(order, target);
-    const queue = this.builds.get(nameBuildQueue(order)) ?? new SerialQueue();
-    this.builds.set(nameBuildQueue(order), queue);
+    const queue = this.builds.getOrInsertComputed(nameBuildQueue(order), () => new SerialQueue());
     const built = queue.take(async () => {
       // The build before it may have been for the same image.
       if (await this.has(name, target)) return;

@@ -18,8 +18,7 @@ export function claimRouterId(
   id: number,
 ): void {
   if (platform.sharesMachines !== true) return;
-  const owners = routers.get(platform) ?? new Map<string, Construct>();
-  routers.set(platform, owners);
+  const owners = routers.getOrInsertComputed(platform, () => new Map<string, Construct>());
   for (const { address } of hosts) {
     const other = owners.get(`${address} ${id}`);
     if (other !== undefined) {

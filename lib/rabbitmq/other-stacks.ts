@@ -24,7 +24,7 @@ const entriesByDocument = new WeakMap<DefinitionsDocument, readonly Entry[]>();
 
 export function registerOwner(construct: IConstruct, owner: Owner): void {
   const { root } = construct.node;
-  ownersByApp.set(root, (ownersByApp.get(root) ?? new Map<IConstruct, Owner>()).set(construct, owner));
+  ownersByApp.getOrInsert(root, new Map()).set(construct, owner);
 }
 
 /** Returns `OtherStacks` as JSON, unless only `construct` declares on its cluster. Call it at synth. */
@@ -68,13 +68,11 @@ function overlaps<Item>(one: readonly Item[] = [], other: readonly Item[] = []):
 
 /** Leaves out an object that is identified by a token, which would make one stack depend on the other. */
 function listEntries(document: DefinitionsDocument): readonly Entry[] {
-  const entries =
-    entriesByDocument.get(document) ??
+  return entriesByDocument.getOrInsertComputed(document, () =>
     listObjects(document)
       .map(({ entry: { stays: _, ...entry } }) => entry)
-      .filter((entry) => !hasToken(entry));
-  entriesByDocument.set(document, entries);
-  return entries;
+      .filter((entry) => !hasToken(entry)),
+  );
 }
 
 function hasToken(value: unknown): boolean {

@@ -8,9 +8,7 @@ export const isRoot = () => process.getuid?.() === 0;
 
 /** Whether version `have` (`26.11.1`) is `wanted` or newer. */
 export function isAtLeast(have, wanted) {
-  const [a, b] = [have, wanted].map((version) => version.split('.').map(Number));
-  const at = b.findIndex((part, i) => part !== (a[i] ?? 0));
-  return at === -1 || (a[at] ?? 0) > b[at];
+  return have.localeCompare(wanted, 'en', { numeric: true }) >= 0;
 }
 
 /** Checks Node. */

@@ -21,9 +21,7 @@ export class IngressRegistry {
   /** Returns the ingress resources of the stack of `scope`. */
   public static of(scope: IConstruct): IngressRegistry {
     const stack = TerraformStack.of(scope);
-    const entries = ofStacks.get(stack) ?? new IngressRegistry();
-    ofStacks.set(stack, entries);
-    return entries;
+    return ofStacks.getOrInsertComputed(stack, () => new IngressRegistry());
   }
 
   private readonly entries: Ingress[] = [];

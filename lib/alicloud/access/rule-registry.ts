@@ -19,9 +19,7 @@ const ofApps = new WeakMap<IConstruct, RuleRegistry>();
  */
 export class RuleRegistry {
   public static of({ node: { root } }: IConstruct): RuleRegistry {
-    const registry = ofApps.get(root) ?? new RuleRegistry();
-    ofApps.set(root, registry);
-    return registry;
+    return ofApps.getOrInsertComputed(root, () => new RuleRegistry());
   }
 
   private readonly groups = new Map<string, IConstruct>();

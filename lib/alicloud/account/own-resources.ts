@@ -62,5 +62,5 @@ export function listOwnResources(stack: TerraformStack): readonly OwnResource[] 
 
 /** Unlike the order of constructs, this order stays the same when they move. */
 export function sortById(resources: readonly TerraformResource[]): readonly TerraformResource[] {
-  return [...resources].sort((one, other) => (one.friendlyUniqueId < other.friendlyUniqueId ? -1 : 1));
+  return resources.toSorted((one, other) => (one.friendlyUniqueId < other.friendlyUniqueId ? -1 : 1));
 }

@@ -23,10 +23,9 @@ const ofApps = new WeakMap<IConstruct, Map<IVswitch | string, VswitchUse[]>>();
  */
 export function registerVswitch(use: VswitchUse): () => readonly VswitchUse[] {
   const { root } = use.platform.node;
-  const registry = ofApps.get(root) ?? new Map<IVswitch | string, VswitchUse[]>();
-  ofApps.set(root, registry);
+  const registry = ofApps.getOrInsertComputed(root, () => new Map<IVswitch | string, VswitchUse[]>());
   const keys = [use.vswitch, identify(use)];
-  for (const key of keys) registry.set(key, [...(registry.get(key) ?? []), use]);
+  for (const key of keys) registry.getOrInsert(key, []).push(use);
   return () =>
     keys
       .flatMap((key) => registry.get(key) ?? [])

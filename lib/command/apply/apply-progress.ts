@@ -72,7 +72,7 @@ export class ApplyProgress {
     // local-exec begins with its command line.
     if (type === 'provision_progress' && !output.startsWith('Executing: [')) {
       this.print(output);
-      this.outputs.set(resource.addr, [...(this.outputs.get(resource.addr) ?? []), output]);
+      this.outputs.getOrInsert(resource.addr, []).push(output);
       this.lastSource = resource.addr;
     }
     if (type === 'provision_errored') this.failedSteps.add(resource.addr);

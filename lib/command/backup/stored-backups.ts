@@ -1,4 +1,5 @@
 /** Asks for the backups of a group, and describes them. */
+import { formatBytes } from '../../core/model/text/sizes';
 import { isFuture } from '../../rollout/operator/backup/backup-status';
 import { Counts, StoredBackup } from '../../rollout/operator/backup/stored-backup';
 import { askAgent, GroupAgent } from '../../rollout/stack/stack-agents';
@@ -29,9 +30,8 @@ export function clusterOf({ cluster, isOwn }: StoredBackup): string {
 /** Describes a backup in one line. @param now in seconds since 1970 */
 export function backupLine(backup: StoredBackup, now: number): string {
   const { id, time, bytes, reason, counts = {}, hosts } = backup;
-  const size = bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${Math.round(bytes / 1e6)} MB`;
   const origin = `${REASONS[reason] ?? reason}, of ${originOf(backup)}`;
-  const cells = [timeOf(backup), id, size.padStart(8), ageOf(time, now).padStart(10), origin];
+  const cells = [timeOf(backup), id, formatBytes(bytes).padStart(10), ageOf(time, now).padStart(10), origin];
   const place = hosts === undefined ? '' : `(only on ${hosts.join(', ')})`;
   return [...cells, countsText(counts), place].filter(Boolean).join('  ');
 }

@@ -62,7 +62,7 @@ export class ProjectFiles {
       const path = join(folder, entry.name);
       const full = join(this.root, path);
       const reason = this.reasonAgainst(path, entry);
-      if (reason !== undefined) this.leftOut.set(reason, [...(this.leftOut.get(reason) ?? []), path]);
+      if (reason !== undefined) this.leftOut.getOrInsert(reason, []).push(path);
       else if (entry.isDirectory()) this.walk(path);
       else if (entry.isFile()) this.taken.push({ path });
       else if (entry.isSymbolicLink())

@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { createGzip } from 'node:zlib';
 import { LAUNCHER } from '../../core/model/command-prefix';
+import { formatBytes } from '../../core/model/text/sizes';
 import { nodeScript } from '../../core/node/script';
 import { findDeployFolder } from '../../core/terraform/cli/stack-state';
 import { storeEntries } from '../../images/bundle-store';
@@ -100,7 +101,7 @@ async function bundle(name: string | undefined, options: Options): Promise<void>
   if (files.leftOut.has('states'))
     console.log('If the stack is deployed already, move its state into the unpacked folder.');
   const stackArgument = name === undefined ? '' : ` ${name}`;
-  console.log(`Wrote ${output}, ${Math.ceil(statSync(output).size / 1e6)} MB. Next, on the other machine:
+  console.log(`Wrote ${output}, ${formatBytes(statSync(output).size)}. Next, on the other machine:
 
   tar -xzf ${basename(output)} && cd ${folder}
   ./${LAUNCHER} cdktf-brokers check${stackArgument}

@@ -2,7 +2,7 @@
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readdirSync,
   renameSync,
   rmSync,
@@ -47,17 +47,13 @@ function withDraft<T>(
   const parent = dirname(folder);
   mkdirSync(parent, { recursive: true });
   removeAbandoned(parent);
-  const scratch = mkdtempSync(join(parent, DRAFT_PREFIX));
-  try {
-    writeFileSync(join(scratch, '.gitignore'), '*\n');
-    const draft = join(scratch, 'draft');
-    mkdirSync(draft);
-    writeFileSync(join(draft, '.gitignore'), 'key.pem\n');
-    write(draft);
-    return finish(draft, scratch);
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  using scratch = mkdtempDisposableSync(join(parent, DRAFT_PREFIX));
+  writeFileSync(join(scratch.path, '.gitignore'), '*\n');
+  const draft = join(scratch.path, 'draft');
+  mkdirSync(draft);
+  writeFileSync(join(draft, '.gitignore'), 'key.pem\n');
+  write(draft);
+  return finish(draft, scratch.path);
 }
 
 /** Renames a draft. Returns false when `folder` has files. */

@@ -1,5 +1,5 @@
 /** Destroys some resources of a state, and no others. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { addressOf, StateResource } from '../../core/terraform/cli/state-file';
@@ -42,8 +42,8 @@ export async function destroyOnly(
   const path = join(directory, 'cdk.tf.json');
   const original = readFileSync(path, 'utf8');
   // A plan holds secrets, and only its owner can read this folder.
-  const folder = mkdtempSync(join(tmpdir(), 'brokers-plan-'));
-  const plan = join(folder, 'plan');
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'brokers-plan-'));
+  const plan = join(folder.path, 'plan');
   const stay = (): void => undefined;
   process.on('SIGINT', stay);
   try {
@@ -57,7 +57,6 @@ export async function destroyOnly(
   } finally {
     // An app with its own `outdir` shares this file with `cdktf`, so it is restored even after Ctrl-C.
     writeFileSync(path, original);
-    rmSync(folder, { recursive: true });
     process.off('SIGINT', stay);
   }
 }

@@ -1,6 +1,6 @@
 /** Finds the changes of a stack's code that its Terraform state does not have. Asks no host and no cloud. */
 import { createHash } from 'node:crypto';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readState } from '../../core/terraform/cli/stack-state';
 import { compareWithState, StoredExpression } from '../../core/terraform/cli/state-comparison';
@@ -87,21 +87,20 @@ async function digestValues(
     }),
   );
   // Relative paths lead to the same files from a folder beside the stack's.
-  const folder = mkdtempSync(`${directory}-`);
-  try {
-    const variables = { ...variable, [GENERATED_VARIABLE]: { type: 'any', sensitive: true } };
-    writeFileSync(join(folder, 'main.tf.json'), JSON.stringify({ variable: variables, locals: { values } }));
-    const output = await runTerraform(folder, ['console'], {
-      input: '[for value in local.values : nonsensitive(sensitive(sha256(value)))]\n',
-      variables: {
-        TF_DATA_DIR: '.terraform',
-        TF_WORKSPACE: 'default',
-        [`TF_VAR_${GENERATED_VARIABLE}`]: JSON.stringify(generated),
-      },
-      limitMilliseconds: LIMIT_MILLISECONDS,
-    });
-    return [...output.matchAll(/^ {2}(?:"(\w{64})"|.*),\r?$/gm)].map(([, digest]) => digest);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(`${directory}-`);
+  const variables = { ...variable, [GENERATED_VARIABLE]: { type: 'any', sensitive: true } };
+  writeFileSync(
+    join(folder.path, 'main.tf.json'),
+    JSON.stringify({ variable: variables, locals: { values } }),
+  );
+  const output = await runTerraform(folder.path, ['console'], {
+    input: '[for value in local.values : nonsensitive(sensitive(sha256(value)))]\n',
+    variables: {
+      TF_DATA_DIR: '.terraform',
+      TF_WORKSPACE: 'default',
+      [`TF_VAR_${GENERATED_VARIABLE}`]: JSON.stringify(generated),
+    },
+    limitMilliseconds: LIMIT_MILLISECONDS,
+  });
+  return [...output.matchAll(/^ {2}(?:"(\w{64})"|.*),\r?$/gm)].map(([, digest]) => digest);
 }

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { abbreviate } from '../../core/model/text/abbreviated-list';
+import { alignColumns } from '../../core/model/text/columns';
 import { INTERRUPTIONS, SECRET_USES_FILE, SecretSource, SecretUse } from '../../rollout/stack/secret-uses';
 import { Stack } from '../project/project';
 import { createUnknownNameError, UsageError } from '../usage';
@@ -89,10 +90,7 @@ export function renderSecrets(secrets: readonly StackSecret[]): string {
         : describeWorst(uses),
     })),
   ];
-  const width = Math.max(...rows.map(({ name }) => name.length));
-  return rows
-    .map(({ name, source, effect }) => `${name.padEnd(width)}  ${source.padEnd(10)}  ${effect}`)
-    .join('\n');
+  return alignColumns(rows.map(({ name, source, effect }) => [name, source, effect])).join('\n');
 }
 
 /** Returns a line for each group that has the secret, or passwords that are derived from it. */

@@ -3,6 +3,7 @@ import { kindOf } from '../model/options/option-kinds';
 import { Problems } from '../model/options/problem-collector';
 import { describeValue } from '../model/options/unresolved';
 import { assertNoPlaceholder } from '../model/secrets/secret';
+import { escapePropertyValue } from '../model/text/java-properties';
 import { assertExtraLines } from './extra-lines';
 
 /** Properties of a Java server, by name. An `undefined` value counts as unset. */
@@ -118,11 +119,4 @@ function formatPropertyValue(subject: ErrorSubject, option: string, value: unkno
     throw new ValidationError(subject, `${option} must not contain control characters: write one line`);
   assertNoPlaceholder(subject, value);
   return value.trim();
-}
-
-/** Escapes a value for a Java properties file, which a broker reads as Latin-1. */
-function escapePropertyValue(text: string): string {
-  return text
-    .replaceAll('\\', '\\\\')
-    .replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

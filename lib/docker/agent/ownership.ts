@@ -135,7 +135,7 @@ async function identifyDeployment(
 ): Promise<string> {
   const [kind, format, names] =
     networks.length > 0 ? ['network', '{{.Id}}', networks] : ['volume', '{{.Name}} {{.CreatedAt}}', volumes];
-  const command = [kind, 'inspect', '--format', format, ...[...names].sort()];
+  const command = [kind, 'inspect', '--format', format, ...names.toSorted()];
   return shortDigest(
     names.length === 0 ? '' : await engine.require(command, 'the Docker engine does not answer'),
   );

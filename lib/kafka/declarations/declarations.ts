@@ -80,9 +80,7 @@ export class KafkaDeclarations {
   }
 
   public addRules(user: string, rules: readonly AclRule[]): void {
-    const own = this.rules.get(user) ?? [];
-    own.push(...rules);
-    this.rules.set(user, own);
+    this.rules.getOrInsert(user, []).push(...rules);
   }
 
   /** Warns if clients may create topics, but no user besides the administrator has the permission. */

@@ -1,4 +1,5 @@
 /** Follows a machine's download of an image, which `fetch-image` records in a file. */
+import { formatBytes } from '../../core/model/text/sizes';
 import { TIMED_OUT } from '../../rollout/agent/engine/engine';
 import { ReadyTimeout } from '../../rollout/agent/service/ready-timeout';
 import { QUOTA_INTERVAL_SECONDS } from '../../rollout/rules/command-quota';
@@ -52,11 +53,8 @@ export async function followDownload<Result>(
     const [, image, done, total] = /^(\S+) (\d+) (\d+)$/.exec(await read(FRESH_MINUTES.printed)) ?? [];
     if (!isWaiting) return;
     if (done !== total) {
-      const [percent, size] = [
-        Math.floor((100 * Number(done)) / Number(total)),
-        Math.ceil(Number(total) / 1e6),
-      ];
-      io.print(`${machine.name}: downloading ${image}: ${percent} % of ${size} MB`);
+      const percent = Math.floor((100 * Number(done)) / Number(total));
+      io.print(`${machine.name}: downloading ${image}: ${percent} % of ${formatBytes(Number(total))}`);
     }
     timer = lookAfter(QUOTA_INTERVAL_SECONDS);
   };

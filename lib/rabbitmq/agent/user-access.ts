@@ -26,22 +26,14 @@ export interface RunningAccess {
 export function groupByUser(
   document: Pick<DefinitionsDocument, 'users' | 'permissions' | 'topic_permissions'>,
 ): ReadonlyMap<string, UserAccess> {
-  const permissions = indexByUser(document.permissions);
-  const topics = indexByUser(document.topic_permissions ?? []);
+  const permissions = Map.groupBy(document.permissions, ({ user }) => user);
+  const topics = Map.groupBy(document.topic_permissions ?? [], ({ user }) => user);
   return new Map(
     document.users.map((user) => [
       user.name,
       { user, permissions: permissions.get(user.name) ?? [], topics: topics.get(user.name) ?? [] },
     ]),
   );
-}
-
-function indexByUser<Each extends { readonly user: string }>(
-  items: readonly Each[],
-): ReadonlyMap<string, Each[]> {
-  const byUser = new Map<string, Each[]>();
-  for (const item of items) byUser.set(item.user, [...(byUser.get(item.user) ?? []), item]);
-  return byUser;
 }
 
 /** Returns definitions with nothing but these users. */

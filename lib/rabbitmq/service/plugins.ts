@@ -99,7 +99,7 @@ export function withRequired(plugins: readonly RabbitMqPlugin[]): readonly Rabbi
 
 /** Renders `enabled_plugins`: an Erlang list, one plugin a line. */
 export function renderEnabledPlugins(plugins: readonly string[]): string {
-  return `[${[...plugins].sort().join(',\n ')}].\n`;
+  return `[${plugins.toSorted().join(',\n ')}].\n`;
 }
 
 /** Finds the plugin that adds exchanges of `type`, if there is one. */

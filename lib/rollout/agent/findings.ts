@@ -1,3 +1,5 @@
+import { alignColumns } from '../../core/model/text/columns';
+
 /** One row of the check's table. */
 export interface Finding {
   /** SSH destination of the machine, or a cloud zone or region. */
@@ -37,9 +39,5 @@ export function tableOf(findings: readonly Finding[], machines: number, heading 
       [topic, machine, verdict, text],
       ...(fix?.split('\n') ?? []).map((line, index) => ['', '', '', `${index === 0 ? '->' : '  '} ${line}`]),
     ]);
-  const table = [['CHECK', heading, 'RESULT', 'FINDING'], ...rows];
-  const widths = [0, 1, 2].map((column) => Math.max(...table.map((row) => row[column]?.length ?? 0)));
-  return table
-    .map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '))
-    .join('\n');
+  return alignColumns([['CHECK', heading, 'RESULT', 'FINDING'], ...rows]).join('\n');
 }

@@ -50,9 +50,7 @@ export function secretsByEffect(service: ServiceSpec): ReadonlyMap<Effect, reado
       EFFECT_BY_SECRET_CHANGE[secret.onChange ?? 'none'],
       ofFiles.get(secret.name),
     );
-    const secrets = sorted.get(effect) ?? [];
-    secrets.push(secret);
-    sorted.set(effect, secrets);
+    sorted.getOrInsert(effect, []).push(secret);
   }
   return sorted;
 }

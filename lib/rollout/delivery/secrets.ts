@@ -102,9 +102,10 @@ function fits(context: IResolveContext, { secret, form = PASSWORD_FORM }: NamedS
 
 /** Lists the secrets that Terraform knows. Lists a secret once when all hosts have the same value for it. */
 function distinct(secrets: readonly NamedSecret[]): readonly NamedSecret[] {
-  const byName = new Map<string, readonly NamedSecret[]>();
-  for (const each of secrets.filter(({ secret }) => secret.reference === undefined))
-    byName.set(each.name, [...(byName.get(each.name) ?? []), each]);
+  const byName = Map.groupBy(
+    secrets.filter(({ secret }) => secret.reference === undefined),
+    ({ name }) => name,
+  );
   return [...byName.values()].flatMap((all) =>
     new Set(all.map(({ secret }) => secret.value)).size === 1 ? all.slice(0, 1) : all,
   );

@@ -83,7 +83,7 @@ function describeGroup({ hosts }: GroupSpec): string {
 function listEffects(group: GroupSpec, triggers: StepTriggers): Readonly<Record<string, string>> {
   const lines = new Map<string, Set<string>>();
   const add = (sentence: string, expression: string): void => {
-    lines.set(sentence, (lines.get(sentence) ?? new Set()).add(expression));
+    lines.getOrInsert(sentence, new Set()).add(expression);
   };
   const instances = listInstances(group, triggers);
   const servers = instances.filter(({ service }) => !isSidecar(service));

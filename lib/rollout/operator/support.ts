@@ -57,5 +57,5 @@ async function logOf({ host, service }: PlacedService): Promise<readonly [string
       if (error instanceof AgentError) return [error.message];
       throw error;
     });
-  return [`${host}/${service.name}.log`, [...lines].sort().join('\n')];
+  return [`${host}/${service.name}.log`, lines.toSorted().join('\n')];
 }

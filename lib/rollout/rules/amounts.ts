@@ -1,4 +1,5 @@
 /** Decides from measured amounts whether work advances, and describes them. */
+import { formatBytes } from '../../core/model/text/sizes';
 
 /** How far a server is with one task, such as loading its data. */
 export interface Amount {
@@ -11,7 +12,6 @@ export interface Amount {
   readonly left?: number;
 }
 
-const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 const MAX_DESCRIBED = 4;
 
 /** Compares each task with its best measurement, so that work that starts over does not count again. */
@@ -51,7 +51,5 @@ export function describeAmounts(amounts: readonly Amount[]): string {
 }
 
 function formatAmount(count: number, unit: string): string {
-  if (unit !== 'bytes') return `${count.toLocaleString('en-US')} ${unit}`;
-  const power = Math.min(Math.floor(Math.log2(Math.max(count, 1)) / 10), BYTE_UNITS.length - 1);
-  return `${Number((count / 1024 ** power).toFixed(1))} ${BYTE_UNITS[power]}`;
+  return unit === 'bytes' ? formatBytes(count) : `${count.toLocaleString('en-US')} ${unit}`;
 }

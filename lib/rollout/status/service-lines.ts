@@ -1,3 +1,5 @@
+import { alignColumns } from '../../core/model/text/columns';
+import { formatBytes } from '../../core/model/text/sizes';
 import { HostStatus } from '../agent/health/host-status';
 import { Usage } from '../agent/health/service-status';
 
@@ -23,9 +25,10 @@ function formatResourceUse({ memory, disk, systemDisk, mayStop, neededFor }: Hos
 
 /** Formats the used part, and the limit if there is one. */
 export function share({ usedMiB, limitMiB }: Usage): string {
-  const [unit, size] = (limitMiB ?? usedMiB) < 10_240 ? ['MiB', 1] : ['GiB', 1024];
-  const numbers = [usedMiB, limitMiB ?? []].flat().map((mib) => Math.round(mib / size));
-  return `${numbers.join(' of ')} ${unit}`;
+  return [usedMiB, limitMiB ?? []]
+    .flat()
+    .map((mib) => formatBytes(mib * 1024 ** 2))
+    .join(' of ');
 }
 
 function cells(status: HostStatus, _: number, all: readonly HostStatus[]): readonly string[] {
@@ -47,24 +50,11 @@ function cells(status: HostStatus, _: number, all: readonly HostStatus[]): reado
 
 /** Formats a time in this machine's zone, to the minute. */
 function minutes(time: string): string {
-  const date = new Date(time);
-  const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
-  return local.toISOString().slice(0, 16).replace('T', ' ');
+  const local = new Date(time).toTemporalInstant().toZonedDateTimeISO(Temporal.Now.timeZoneId());
+  return local.toString().slice(0, 16).replace('T', ' ');
 }
 
-/**
- * Aligns the columns. A long reason shifts only its own line, and the last cell of a row widens no column.
- */
+/** Aligns and indents the lines of a status. */
 export function table(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = [0, 1, 2, 3].map((column) =>
-    Math.max(
-      ...rows
-        .map((row) => row.slice(0, -1)[column]?.length ?? 0)
-        .filter((width) => width <= MAX_COLUMN_CHARACTERS),
-      0,
-    ),
-  );
-  return rows.map((row) =>
-    `  ${row.flatMap((cell, column) => cell.padEnd(widths[column] ?? 0) || []).join('  ')}`.trimEnd(),
-  );
+  return alignColumns(rows, { maxCharacters: MAX_COLUMN_CHARACTERS }).map((line) => `  ${line}`.trimEnd());
 }

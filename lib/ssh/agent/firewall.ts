@@ -88,5 +88,5 @@ export function portsNotice(request: Pick<SshRequest, 'pool' | 'groups' | 'rules
 
 /** Formats ports in ascending order, without duplicates. */
 export function portsText(ports: readonly Pick<OpenPort, 'protocol' | 'from' | 'to'>[]): string {
-  return [...new Set([...ports].sort((one, other) => one.from - other.from).map(portText))].join(', ');
+  return [...new Set(ports.toSorted((one, other) => one.from - other.from).map(portText))].join(', ');
 }

@@ -83,11 +83,9 @@ export class ImageSupply {
   }
 
   private open(server: ReachedMachine): Promise<ImageServer> {
-    const opened =
-      this.servers.get(server.address) ??
-      openImageServer(this.request, server, this.machineOf(server.login), this.pool.io);
-    this.servers.set(server.address, opened);
-    return opened;
+    return this.servers.getOrInsertComputed(server.address, () =>
+      openImageServer(this.request, server, this.machineOf(server.login), this.pool.io),
+    );
   }
 
   /** A unit may have an image that is no longer in the code. */

@@ -1,4 +1,5 @@
 import { createReadStream, statSync } from 'node:fs';
+import { formatBytes } from '../../core/model/text/sizes';
 import { shellQuote } from '../../core/node/container-options';
 import { shortName, withTag } from '../../images/saved-images';
 import { ImageArchive, TransferredImage } from '../../images/wanted-image';
@@ -37,7 +38,7 @@ export async function sendImages(
   io: RollOutIo,
 ): Promise<void> {
   const { size } = statSync(path);
-  io.print(`${machine.name}: receiving ${Object.keys(names).join(', ')} (${Math.ceil(size / 1e6)} MB)`);
+  io.print(`${machine.name}: receiving ${Object.keys(names).join(', ')} (${formatBytes(size)})`);
   // The script removes a second name, which must not be another spelling of the first.
   const pairs = Object.entries(names).flatMap(([name, saved]) => [
     name,

@@ -41,10 +41,10 @@ async function main(action: string | undefined): Promise<void> {
   const machineOf = (login: string): SshMachine => {
     // Commands read the standard output as JSON.
     const io = { ...IO, print: console.error };
-    const machine =
-      machines.get(login) ?? new SshMachine(new SshClient(login, request.access as SshAccess), io);
-    machines.set(login, machine);
-    return machine;
+    return machines.getOrInsertComputed(
+      login,
+      () => new SshMachine(new SshClient(login, request.access as SshAccess), io),
+    );
   };
   const platform: IPoolPlatform = {
     reach: ({ login }) => Promise.resolve(machineOf(login)),

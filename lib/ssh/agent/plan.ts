@@ -16,10 +16,10 @@ export async function checkServers(group: GroupRequest<SshAccess>, input: AgentI
   const io = { ...IO, print: console.error };
   const machines = new Map<DeclaredPoolHost, SshMachine>();
   const reach = (host: DeclaredPoolHost): SshMachine => {
-    const machine =
-      machines.get(host) ?? new SshMachine(new SshClient(findLogin(group, host), group.access), io);
-    machines.set(host, machine);
-    return machine;
+    return machines.getOrInsertComputed(
+      host,
+      () => new SshMachine(new SshClient(findLogin(group, host), group.access), io),
+    );
   };
   try {
     return await checkGroup(

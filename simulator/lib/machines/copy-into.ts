@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { must } from '../../../scripts/command';
@@ -11,14 +11,10 @@ export async function copyInto(
   container: string,
   files: Readonly<Record<string, string | Buffer>>,
 ): Promise<void> {
-  const root = mkdtempSync(join(tmpdir(), 'simulator-'));
-  try {
-    for (const [path, content] of Object.entries(files)) {
-      mkdirSync(dirname(join(root, path)), { recursive: true });
-      writeFileSync(join(root, path), content, { mode: 0o600 });
-      await must('docker', 'cp', join(root, path), `${container}:${path}`);
-    }
-  } finally {
-    rmSync(root, { recursive: true });
+  using root = mkdtempDisposableSync(join(tmpdir(), 'simulator-'));
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(root.path, path)), { recursive: true });
+    writeFileSync(join(root.path, path), content, { mode: 0o600 });
+    await must('docker', 'cp', join(root.path, path), `${container}:${path}`);
   }
 }

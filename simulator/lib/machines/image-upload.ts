@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { createReadStream, mkdtempDisposableSync, readFileSync, statSync } from 'node:fs';
 import { IncomingMessage, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -40,33 +40,29 @@ export async function uploadImage(
   repository: string,
   tag: string,
 ): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'image-'));
-  try {
-    await must('sh', '-c', 'docker save "$1" | tar -x -C "$2"', 'save', image, folder);
-    const [saved] = JSON.parse(readFileSync(join(folder, 'manifest.json'), 'utf8')) as [
-      { readonly Config: string; readonly Layers: readonly string[] },
-    ];
-    const configuration = readFileSync(join(folder, saved.Config));
-    const { rootfs } = JSON.parse(configuration.toString()) as {
-      rootfs: { readonly diff_ids: readonly string[] };
-    };
-    const put = async (mediaType: string, file: string, digest: string): Promise<Blob> => {
-      await putBlob(door, repository, join(folder, file), digest);
-      return { mediaType, size: statSync(join(folder, file)).size, digest };
-    };
-    const config = await put(
-      TYPES.config,
-      saved.Config,
-      `sha256:${createHash('sha256').update(configuration).digest('hex')}`,
-    );
-    const layers: Blob[] = [];
-    for (const [index, file] of saved.Layers.entries())
-      layers.push(await put(TYPES.layer, file, rootfs.diff_ids[index] ?? ''));
-    const manifest = JSON.stringify({ schemaVersion: 2, mediaType: TYPES.manifest, config, layers });
-    await send(door, 'PUT', `/v2/${repository}/manifests/${tag}`, { type: TYPES.manifest, body: manifest });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'image-'));
+  await must('sh', '-c', 'docker save "$1" | tar -x -C "$2"', 'save', image, folder.path);
+  const [saved] = JSON.parse(readFileSync(join(folder.path, 'manifest.json'), 'utf8')) as [
+    { readonly Config: string; readonly Layers: readonly string[] },
+  ];
+  const configuration = readFileSync(join(folder.path, saved.Config));
+  const { rootfs } = JSON.parse(configuration.toString()) as {
+    rootfs: { readonly diff_ids: readonly string[] };
+  };
+  const put = async (mediaType: string, file: string, digest: string): Promise<Blob> => {
+    await putBlob(door, repository, join(folder.path, file), digest);
+    return { mediaType, size: statSync(join(folder.path, file)).size, digest };
+  };
+  const config = await put(
+    TYPES.config,
+    saved.Config,
+    `sha256:${createHash('sha256').update(configuration).digest('hex')}`,
+  );
+  const layers: Blob[] = [];
+  for (const [index, file] of saved.Layers.entries())
+    layers.push(await put(TYPES.layer, file, rootfs.diff_ids[index] ?? ''));
+  const manifest = JSON.stringify({ schemaVersion: 2, mediaType: TYPES.manifest, config, layers });
+  await send(door, 'PUT', `/v2/${repository}/manifests/${tag}`, { type: TYPES.manifest, body: manifest });
 }
 
 async function putBlob(door: RegistryDoor, repository: string, file: string, digest: string): Promise<void> {

@@ -14,9 +14,7 @@ const systems = new Map<string, Promise<void>>();
 
 /** Builds the image for a `MachineImage` on first use. Machines that start together share the build. */
 export function provideSystem(image: string): Promise<void> {
-  const provided =
-    systems.get(image) ??
-    load<SimulatorImages>('simulator-images').then((each) => each.provideOtherSystem(image));
-  systems.set(image, provided);
-  return provided;
+  return systems.getOrInsertComputed(image, () =>
+    load<SimulatorImages>('simulator-images').then((each) => each.provideOtherSystem(image)),
+  );
 }

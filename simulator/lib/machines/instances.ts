@@ -122,13 +122,11 @@ export class InstanceMachines {
 
   /** Returns the disk with this cloud id. Creates a blank one on first use. */
   protected disk(id: string): Promise<DataDisk> {
-    const known =
-      this.disks.get(id) ??
+    return this.disks.getOrInsertComputed(id, () =>
       this.findDisk(id).then(
         (found) => found ?? DataDisk.create(this.network, serialOf(id), this.sizeMiBOf(id)),
-      );
-    this.disks.set(id, known);
-    return known;
+      ),
+    );
   }
 
   /** Removes a disk with its data, if it was ever created. */

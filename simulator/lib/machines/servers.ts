@@ -2,6 +2,7 @@ import {
   appendFileSync,
   existsSync,
   mkdirSync,
+  mkdtempDisposableSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -189,12 +190,8 @@ function admit(publicKey: string): string {
 
 /** Generates a key pair in OpenSSH's format. */
 async function newKey(): Promise<{ secret: string; shown: string }> {
-  const folder = mkdtempSync(join(tmpdir(), 'simulator-'));
-  const file = join(folder, 'key');
-  try {
-    await must('ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', 'simulator', '-f', file);
-    return { secret: readFileSync(file, 'utf8'), shown: readFileSync(`${file}.pub`, 'utf8').trim() };
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'simulator-'));
+  const file = join(folder.path, 'key');
+  await must('ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', 'simulator', '-f', file);
+  return { secret: readFileSync(file, 'utf8'), shown: readFileSync(`${file}.pub`, 'utf8').trim() };
 }

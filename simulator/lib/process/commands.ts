@@ -5,6 +5,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { environmentVariables } from '../environment-variables';
 import { MachineNetwork } from '../machines/network';
 import { SimulatorProps, SimulatorStatus } from '../simulator';
@@ -75,7 +76,7 @@ export async function stop(folder: string): Promise<void> {
   const running = state.runningSimulator;
   if (running === undefined) return;
   process.kill(running.pid, 'SIGTERM');
-  while (state.runningSimulator !== undefined) await pause();
+  while (state.runningSimulator !== undefined) await setTimeout(LOOK_MILLISECONDS);
 }
 
 /** Removes the simulator in `folder` and everything that it created, whether or not it is running. */
@@ -98,7 +99,7 @@ async function begin(state: StateFolder, variables: Readonly<Record<string, stri
   while (state.runningSimulator === undefined) {
     if (child.exitCode !== null)
       throw new Error(`The simulator does not start:\n${readFileSync(state.log, 'utf8').trim()}`);
-    await pause();
+    await setTimeout(LOOK_MILLISECONDS);
   }
   child.unref();
 }
@@ -108,8 +109,4 @@ function requireRunningSimulator(folder: string): RunningSimulator {
   if (running === undefined)
     throw new Error(`No simulator runs in ${folder}: start one with \`npx simulator up\`.`);
   return running;
-}
-
-function pause(): Promise<void> {
-  return new Promise((done) => setTimeout(done, LOOK_MILLISECONDS));
 }

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { shellQuote } from '../../../lib/core/node/container-options';
 import { SimulatedSettings } from '../environment-settings';
 import { SimulatorProps } from '../simulator';
 
@@ -44,7 +45,7 @@ export class StateFolder {
   public recordRunningSimulator(running: RunningSimulator): void {
     this.write('running.json', JSON.stringify(running));
     const lines = Object.entries(running.environment).map(
-      ([name, value]) => `export ${name}=${quoteForShell(value)}\n`,
+      ([name, value]) => `export ${name}=${shellQuote(value)}\n`,
     );
     this.write('environment', lines.join(''));
   }
@@ -79,9 +80,4 @@ function isAlive(pid: number): boolean {
     // EPERM means that the process exists but belongs to another user.
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
-}
-
-/** Quotes a string for a shell. */
-function quoteForShell(text: string): string {
-  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

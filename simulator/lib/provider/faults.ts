@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { refuseInstance } from './instance-refusals';
 import { Operation } from './journal';
 import { Hooks } from './operations';
@@ -199,7 +200,7 @@ export class Faults {
       ...hooks,
       before: async (operation, values) => {
         await this.delay();
-        while (this.consumeFault('throttling')) await pause(RETRY_MILLISECONDS);
+        while (this.consumeFault('throttling')) await setTimeout(RETRY_MILLISECONDS);
         this.refuse(operation, values);
         await hooks.before?.(operation, values);
       },
@@ -216,7 +217,7 @@ export class Faults {
 
   /** Waits for the duration of the latency faults. */
   public async delay(): Promise<void> {
-    for (const { fault } of this.present) if (fault.kind === 'latency') await pause(fault.milliseconds);
+    for (const { fault } of this.present) if (fault.kind === 'latency') await setTimeout(fault.milliseconds);
   }
 
   /** Returns whether a fault of this kind applies to a request, and if so decrements its remaining count. */
@@ -287,7 +288,7 @@ export class Faults {
     const release = this.listItems('release').at(-1) ?? PROVIDER_CALLS_RELEASE;
     if (release.localeCompare(WAITS_FOR_RULES, 'en', { numeric: true }) < 0)
       throw new Error(`ResourceNotfound!!! The rule ${id} is not listed`);
-    await pause(late.milliseconds);
+    await setTimeout(late.milliseconds);
   }
 
   private refuse({ operation, type }: Operation, values: ObjectValue): void {
@@ -346,8 +347,4 @@ function sellsOut(fault: Fault, instanceType: string, zone: string | undefined):
     (fault.instanceType ?? instanceType) === instanceType &&
     (fault.zone ?? zone) === zone
   );
-}
-
-function pause(milliseconds: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { answerOf } from './answers';
 import { Cloud } from './cloud';
 import { identifierOf, seedOf } from './identifiers';
@@ -134,7 +135,7 @@ export class Operations {
       if (rejection === undefined) return;
       if (!rejection.startsWith('DependencyViolation') || performance.now() > deadline)
         throw new Error(rejection);
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MILLISECONDS));
+      await setTimeout(RETRY_MILLISECONDS);
     }
   }
 

@@ -55,7 +55,7 @@ describe.each([
   it('outlasts its time limit while the download advances, and prints it each minute', async () => {
     const lines = await follow(2.5);
     expect(lines).toHaveLength(150);
-    expect(lines[75]).toBe('mq-1: downloading valkey:9: 50 % of 110 MB');
+    expect(lines[75]).toBe('mq-1: downloading valkey:9: 50 % of 104.9 MiB');
   });
 
   it('fails if the download has not advanced during a whole wait', async () => {

@@ -43,7 +43,9 @@ describe('the verbose text of a status', () => {
       isVerbose: true,
     }).split('\n');
     expect(headline).toBe('rabbitmq: 1 of 2 healthy, 1 must not stop');
-    expect(first).toContain('memory 130 of 1024 MiB, disk 20 of 100 GiB, must not stop: a member is not up');
+    expect(first).toContain(
+      'memory 130 MiB of 1 GiB, disk 20 GiB of 100 GiB, must not stop: a member is not up',
+    );
   });
 
   it('counts a host by its servers, and sidecars apart', () => {

@@ -1,5 +1,6 @@
 /** Estimates the monthly price of a stack, from the cloud's price API. */
 import { omitUndefined } from '../../../core/model/options/options';
+import { alignColumns } from '../../../core/model/text/columns';
 import { CloudError, Parameters } from '../api/cloud-api';
 import { Account, describeError, distinct } from './account';
 import { WantedDisk, WantedMachine } from './request';
@@ -73,13 +74,9 @@ export async function priceTable(account: Account): Promise<string> {
           ],
         ]),
   ];
-  const width = (column: number): number => Math.max(...table.map((row) => row[column]?.length ?? 0));
   const byTraffic = distinct(account.resources, ({ type }) => BY_TRAFFIC[type]);
   return [
-    ...table.map(
-      ([count = '', title = '', price = '']) =>
-        `${count.padStart(width(0))}  ${title.padEnd(width(1))}  ${price.padStart(width(2))}`,
-    ),
+    ...alignColumns(table, { right: [0, 2] }),
     ...paidAtOnce,
     ...(byTraffic.length === 0 ? [] : [`Further charges depend on use: ${byTraffic.join(', ')}.`]),
     ...[...problems].sort().map((problem) => `A price is not known, since ${problem.replace(/\.?$/, '.')}`),

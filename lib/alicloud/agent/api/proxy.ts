@@ -28,10 +28,10 @@ export function agentFor(url: URL): HttpAgent {
   const proxy = findProxy(url, process.env)?.href;
   const key = `${url.protocol} ${proxy}`;
   const Agent = url.protocol === 'https:' ? HttpsAgent : HttpAgent;
-  const agent =
-    agents.get(key) ?? new Agent({ keepAlive: true, proxyEnv: { HTTP_PROXY: proxy, HTTPS_PROXY: proxy } });
-  agents.set(key, agent);
-  return agent;
+  return agents.getOrInsertComputed(
+    key,
+    () => new Agent({ keepAlive: true, proxyEnv: { HTTP_PROXY: proxy, HTTPS_PROXY: proxy } }),
+  );
 }
 
 /** Returns the words to add to a network error, or nothing if there is no proxy. */

@@ -1,11 +1,9 @@
+import { formatBytes } from '../../../core/model/text/sizes';
+
 const PROGRESS_MILLISECONDS = 10_000;
 
 /** Is called with the bytes that have arrived so far, and the size of the whole. */
 export type OnProgress = (done: number, total: number) => void;
-
-export function formatMegabytes(bytes: number): string {
-  return `${Math.ceil(bytes / 1e6)} MB`;
-}
 
 /** Returns a listener that prints the progress of a transfer, at most every ten seconds. */
 export function printProgress(
@@ -17,6 +15,6 @@ export function printProgress(
   return (done, total) => {
     if (now() - printed < PROGRESS_MILLISECONDS) return;
     printed = now();
-    print(`${label} ${Math.floor((100 * done) / total)} % of ${formatMegabytes(total)}`);
+    print(`${label} ${Math.floor((100 * done) / total)} % of ${formatBytes(total)}`);
   };
 }

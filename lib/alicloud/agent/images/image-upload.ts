@@ -3,6 +3,7 @@ import { createReadStream, createWriteStream, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
+import { formatBytes } from '../../../core/model/text/sizes';
 import { ImageBuilder } from '../../../images/image-builder';
 import { archiveProblem, saveImages } from '../../../images/saved-images';
 import { DockerCommand } from '../../../rollout/agent/engine/docker-command';
@@ -10,7 +11,7 @@ import { Engine } from '../../../rollout/agent/engine/engine';
 import { createTemporaryFolder } from '../../../rollout/agent/process/shutdown';
 import { RollOutIo } from '../../../rollout/rules/control';
 import { ObjectFile, OssApi } from '../api/oss-api';
-import { formatMegabytes, OnProgress, printProgress } from '../api/transfer-progress';
+import { OnProgress, printProgress } from '../api/transfer-progress';
 import { openBucket } from '../open-bucket';
 import { removeNeedlessParts } from './abandoned-parts';
 import { assertSourcesKept } from './image-checks';
@@ -80,7 +81,7 @@ export async function fillBucket(
     await inTemporaryFolder(async (folder) => {
       print(`${name}: compressing`);
       const archive = await pack(engine, name, architecture, folder);
-      print(`${name}: uploading ${formatMegabytes(archive.bytes)} to bucket ${bucket}`);
+      print(`${name}: uploading ${formatBytes(archive.bytes)} to bucket ${bucket}`);
       await oss.put(archiveKey(name), { ...archive, onProgress: follow(`${name}: uploaded`) });
       print(`${name}: upload complete`);
     });

@@ -86,7 +86,7 @@ export async function listByIds(api: IEcsApi, ids: readonly string[]): Promise<r
 function splitDeployments(all: readonly FoundInstance[]): readonly (readonly FoundInstance[])[] {
   const hasDistinctNames = new Set(all.map(({ name }) => name)).size === all.length;
   if (hasDistinctNames && commonGroups(all).length > 0) return [all];
-  const keyOf = ({ securityGroups }: FoundInstance): string => [...securityGroups].sort().join();
+  const keyOf = ({ securityGroups }: FoundInstance): string => securityGroups.toSorted().join();
   return [...new Set(all.map(keyOf))].map((key) => all.filter((each) => keyOf(each) === key));
 }
 

@@ -35,7 +35,7 @@ export function backupStatements(
     {
       Effect: 'Allow',
       Action: OSS_WRITE_ACTIONS,
-      Resource: [...clusters].sort().map((name) => `${folder}/${name}/*`),
+      Resource: clusters.toSorted().map((name) => `${folder}/${name}/*`),
     },
     { Effect: 'Deny', Action: ['oss:*'], Resource: [`${whole}/*.tfstate*`] },
   ];

@@ -1,8 +1,6 @@
-/** Compares two release series numerically, oldest first: `3.9` comes before `3.10`. */
+/** Compares two series or releases numerically, oldest first: `3.9` comes before `3.10`. */
 export function compareSeries(one: string, other: string): number {
-  const [major = 0, minor = 0] = one.split('.').map(Number);
-  const [otherMajor = 0, otherMinor = 0] = other.split('.').map(Number);
-  return major - otherMajor || minor - otherMinor;
+  return one.localeCompare(other, 'en', { numeric: true });
 }
 
 /** Returns the warning for a `version` later than `newest`, the newest series that this library knows. */

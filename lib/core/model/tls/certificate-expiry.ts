@@ -32,7 +32,7 @@ export function findFirstToExpire(
 }
 
 export function findLastToExpire(certificates: readonly DatedCertificate[]): DatedCertificate | undefined {
-  return [...certificates].sort((one, other) => Date.parse(other.validTo) - Date.parse(one.validTo))[0];
+  return certificates.toSorted((one, other) => Date.parse(other.validTo) - Date.parse(one.validTo))[0];
 }
 
 export function hasExpired({ validTo }: Pick<DatedCertificate, 'validTo'>): boolean {

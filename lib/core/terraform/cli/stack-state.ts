@@ -1,5 +1,5 @@
 /** Reads the Terraform state of a synthesised stack. Needs no provider, takes no lock, and never writes. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { checkFormat, FormatResource } from '../../model/deployment/deployment-format';
@@ -120,19 +120,15 @@ export async function readState(directory: string): Promise<string> {
 async function downloadState(directory: string): Promise<string> {
   const prepared = existsSync(join(directory, '.terraform')) ? directory : findPreparedFolder(directory);
   if (prepared !== undefined) return runBriefly(prepared, 'state', 'pull');
-  const folder = mkdtempSync(join(tmpdir(), 'brokers-state-'));
-  try {
-    writeFileSync(join(folder, 'cdk.tf.json'), renderBackend(directory));
-    // `init` sets up the backend before it fails to find the providers, which a pull does not need.
-    const failure = await runBriefly(folder, 'init', '-plugin-dir=.').then(
-      () => undefined,
-      (error: unknown) => error as Error,
-    );
-    if (failure !== undefined && !existsSync(join(folder, '.terraform/terraform.tfstate'))) throw failure;
-    return await runBriefly(folder, 'state', 'pull');
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'brokers-state-'));
+  writeFileSync(join(folder.path, 'cdk.tf.json'), renderBackend(directory));
+  // `init` sets up the backend before it fails to find the providers, which a pull does not need.
+  const failure = await runBriefly(folder.path, 'init', '-plugin-dir=.').then(
+    () => undefined,
+    (error: unknown) => error as Error,
+  );
+  if (failure !== undefined && !existsSync(join(folder.path, '.terraform/terraform.tfstate'))) throw failure;
+  return await runBriefly(folder.path, 'state', 'pull');
 }
 
 /** @throws Error with a reason of one line */

@@ -56,11 +56,10 @@ export class References {
 
   private referencesOf(address: string): ReadonlySet<string> {
     const [kind, name = ''] = address.split('.');
-    const found =
-      this.known.get(address) ??
-      new Set(referencesIn(kind === 'local' ? this.file.locals?.[name] : this.findBlock(address)));
-    this.known.set(address, found);
-    return found;
+    return this.known.getOrInsertComputed(
+      address,
+      () => new Set(referencesIn(kind === 'local' ? this.file.locals?.[name] : this.findBlock(address))),
+    );
   }
 }
 

@@ -16,9 +16,7 @@ const ofApps = new WeakMap<IConstruct, MovedIds[]>();
 
 /** Returns the moves in the app of `construct`, to which `recordMoves` adds. */
 export function movesIn({ node: { root } }: IConstruct): MovedIds[] {
-  const moves = ofApps.get(root) ?? [];
-  ofApps.set(root, moves);
-  return moves;
+  return ofApps.getOrInsert(root, []);
 }
 
 /** Lists the construct ids below the app, as the program has them now. */

@@ -19,5 +19,5 @@ const filesOf = oncePer((stack: TerraformStack) => {
  */
 export function listBesideStack(scope: IConstruct, file: string, entries: () => readonly object[]): void {
   const files = filesOf(TerraformStack.of(scope));
-  files.set(file, [...(files.get(file) ?? []), entries]);
+  files.getOrInsert(file, []).push(entries);
 }

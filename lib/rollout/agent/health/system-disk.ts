@@ -11,7 +11,7 @@ export function parseSystemDisk(output: string): Usage | undefined {
 }
 
 export function findFullest(disks: readonly (Usage | undefined)[]): Usage | undefined {
-  return [...disks].sort((one, other) => calculatePercent(other) - calculatePercent(one))[0];
+  return disks.toSorted((one, other) => calculatePercent(other) - calculatePercent(one))[0];
 }
 
 /** Warns once about each host whose system disk is nearly full. */

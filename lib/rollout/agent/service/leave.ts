@@ -96,7 +96,7 @@ export async function takeOut(
       throw new AgentError(`${hosts[0]} cannot leave ${name}: ${lastLine(answer.stderr)}`);
   }
   const guard = group.leaveOnCancel === undefined ? disrupt : runCancellable;
-  for (const member of [...leaving].reverse()) await guard(() => remove(member));
+  for (const member of leaving.toReversed()) await guard(() => remove(member));
   if (leaving.length > 0) return;
   const { code, stdout, stderr } = await guard(() => ask());
   if (code !== 0) throw new AgentError(`${name} cannot remove ${ending.join(', ')}: ${lastLine(stderr)}`);

@@ -123,7 +123,7 @@ export class Backups {
     const sidecars = await this.pauseSchedules();
     const source = precedes === undefined ? [] : [precedes];
     const reasons: string[] = [];
-    for (const sidecar of [...sidecars].sort((one, other) => Number(!one.cluster) - Number(!other.cluster))) {
+    for (const sidecar of sidecars.toSorted((one, other) => Number(!one.cluster) - Number(!other.cluster))) {
       this.copying = sidecar;
       const { code, stdout, stderr } = await run(sidecar, [
         ...this.declared.keeper,

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SECRETS_DIRECTORY } from '../../../core/model/hosts/service';
 import { ClientFormat, ClientUser, OperatorSpec } from '../../../core/model/product/operator';
+import { escapePropertyValue } from '../../../core/model/text/java-properties';
 import { shellQuote } from '../../../core/node/container-options';
 import { AgentError } from '../../agent/agent-error';
 import { ContainerService } from '../../agent/service/container-service';
@@ -20,7 +21,7 @@ const ESCAPES: Readonly<Record<ClientFormat, (text: string) => string>> = {
   uri: String,
   env: shellQuote,
   librdkafka: String,
-  java: propertyValue,
+  java: escapePropertyValue,
   spring: escapeForSpring,
   'spring-direct': escapeForSpring,
 };
@@ -92,12 +93,5 @@ export function credentialsText(
 
 /** Splits `${` with an empty placeholder, because Spring before 6.2 has no escape character. */
 function escapeForSpring(text: string): string {
-  return propertyValue(text).replaceAll('${', () => '$${cdktf-brokers.empty:}{');
-}
-
-/** Escapes a value of Java's properties, whose files are read as Latin-1. */
-function propertyValue(text: string): string {
-  return text
-    .replaceAll('\\', '\\\\')
-    .replace(/^ |[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return escapePropertyValue(text).replaceAll('${', () => '$${cdktf-brokers.empty:}{');
 }
