@@ -1,7 +1,13 @@
 // The brokers of an order service: a queue of orders, a queue for each retry delay, and one for orders that
 // keep failing. Each program gets a user that may do its own work and nothing else.
 import { TerraformOutput, TerraformStack } from 'cdktf';
-import { DockerPlatform, HaproxyListener, HaproxyPair, IImageSource, RabbitMqCluster } from 'cdktf-brokers';
+import {
+  DockerPlatform,
+  HaproxyListener,
+  HaproxyPair,
+  type IImageSource,
+  RabbitMqCluster,
+} from 'cdktf-brokers';
 import { Construct } from 'constructs';
 import { RETRIES_SECONDS } from './retries';
 

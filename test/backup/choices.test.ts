@@ -119,8 +119,8 @@ it('the list of backups has their origin, age and counts', () => {
     backup(60 * 86_400),
   ];
   expect(backupLines(backups, 3 * 86_400)).toEqual([
-    '1970-01-01T00:00:00Z  00000000     55 kB     3 d ago  by schedule, of another cluster bbbbbbbb in stack prod  500 keys, 2 users  (kept: the last before a collapse)',
-    '1970-01-03T23:50:00Z  00258600      1 kB  10 min ago  before a restore, of this cluster',
-    '1970-03-02T00:00:00Z  05184000      1 kB  IN THE FUTURE  by schedule, of this cluster aaaaaaaa',
+    '1970-01-01T00:00:00Z  00000000    53.7 KiB     3 d ago  by schedule, of another cluster bbbbbbbb in stack prod  500 keys, 2 users  (kept: the last before a collapse)',
+    '1970-01-03T23:50:00Z  00258600         1 B  10 min ago  before a restore, of this cluster',
+    '1970-03-02T00:00:00Z  05184000         1 B  IN THE FUTURE  by schedule, of this cluster aaaaaaaa',
   ]);
 });

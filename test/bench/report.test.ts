@@ -40,9 +40,9 @@ describe('ratio', () => {
 
   it('is reported as unclear when the rounds lie on both sides of the bound', () => {
     expect(of([10, 12, 40], [10, 10, 20])).toContain(
-      '1.00 to 2.00   at most 1.5   kept (kept in 2 of 3 rounds)',
+      '1.00 to 2.00  at most 1.5  kept (kept in 2 of 3 rounds)',
     );
-    expect(of([10, 12, 14], [10, 10, 10])).toMatch(/1\.00 to 1\.40 {3}at most 1\.5 {3}kept$/m);
+    expect(of([10, 12, 14], [10, 10, 10])).toMatch(/1\.00 to 1\.40 {2}at most 1\.5 {2}kept$/m);
     expect(of([20, 18, 22], [10, 10, 10])).toMatch(/MISSED$/m);
   });
 });

@@ -60,7 +60,9 @@ describe('an upload', () => {
   it('and a download arrive, with progress, where connections drop after 60 %', async () => {
     bucket.faults.add({ kind: 'cut-transfers' });
     await upload();
-    expect(printed).toEqual(expect.arrayContaining(['uploaded 52 % of 5 MB', 'uploaded 100 % of 5 MB']));
+    expect(printed).toEqual(
+      expect.arrayContaining(['uploaded 52 % of 4.8 MiB', 'uploaded 100 % of 4.8 MiB']),
+    );
     expect(await bucket.oss.find(KEY)).toEqual({ architecture: 'amd64' });
     expect(await isStored()).toBe(true);
     expect(bucket.requests.at(-1)?.headers.range).toMatch(/^bytes=4\d{6}-$/);
