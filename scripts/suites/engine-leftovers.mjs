@@ -40,7 +40,7 @@ export async function cleanAfterInterruption() {
 /** Removes resources by name prefix, so it must not be called while other tests are running. */
 export async function removeAll() {
   const all = await resourcesOf({ stack: undefined, network: undefined });
-  const left = all.filter(({ name }) => name.startsWith(TEST_PREFIX));
+  const left = all.filter(({ name = '' }) => name.startsWith(TEST_PREFIX));
   if (left.length > 0) {
     await step(`removing what tests left: ${summary(left)}`, async () => {
       await removeLeftovers(left);
