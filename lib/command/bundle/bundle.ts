@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { createGzip } from 'node:zlib';
 import { LAUNCHER } from '../../core/model/command-prefix';
+import { readJsonFile } from '../../core/model/text/json-file';
 import { formatBytes } from '../../core/model/text/sizes';
 import { nodeScript } from '../../core/node/script';
 import { findDeployFolder } from '../../core/terraform/cli/stack-state';
@@ -126,7 +127,7 @@ function assertOutput(output: string): void {
 
 /** @throws Error for a project that would not run from its own folder alone */
 function filesOf({ directory }: Stack): ProjectFiles {
-  const { app, output = 'cdktf.out' } = JSON.parse(readFileSync('cdktf.json', 'utf8')) as {
+  const { app, output = 'cdktf.out' } = readJsonFile('cdktf.json') as {
     readonly app: string;
     readonly output?: string;
   };

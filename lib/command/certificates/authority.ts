@@ -1,6 +1,7 @@
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { readTextFile } from '../../core/model/text/text-file';
 import { writeCertificateAndKey } from './openssl';
 import { createCertificateFolder, CertificateFiles, certificateFilesIn } from './certificate-folder';
 
@@ -56,7 +57,7 @@ function assertSigns(files: CertificateFiles, days: number): void {
 
 function read<T>(path: string, what: string, parse: (pem: string) => T): T {
   if (!existsSync(path)) throw createUnusableCaError(`${path} is missing`);
-  const pem = readFileSync(path, 'utf8');
+  const pem = readTextFile(path);
   try {
     return parse(pem);
   } catch {

@@ -4,7 +4,7 @@ import { LIMITS } from '../../core/model/input-limits';
 import { kindOf, OBJECT, REQUIRED_TEXT } from '../../core/model/options/option-kinds';
 import { assertKind } from '../../core/model/options/options';
 import { isUnresolved } from '../../core/model/options/unresolved';
-import { readTextFile } from '../../core/model/text/text-file';
+import { readJsonFile } from '../../core/model/text/json-file';
 import { JsonValue } from '../config/definitions';
 
 /** An object of a definitions file. */
@@ -42,7 +42,7 @@ export class Definitions {
         'path must be known at synth, got a Terraform expression: pass a literal string',
       );
     }
-    const content = parseJsonFile(path, readTextFile(path, LIMITS.definitionsBytes));
+    const content = readJsonFile(path, LIMITS.definitionsBytes);
     return new Definitions(resolve(path), validateDefinitionsFile(path, content));
   }
 
@@ -88,47 +88,6 @@ export class Definitions {
   public entries(section: Section): readonly Entry[] {
     return (this.#content[section] ?? []) as readonly Entry[];
   }
-}
-
-/** Parses JSON. The parser's own message quotes the text, which may be a password. */
-function parseJsonFile(path: string, text: string): unknown {
-  assertRepresentable(path, text);
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    const position = /at position (\d+)/.exec(String(error))?.[1];
-    const where = position === undefined ? '' : ` in line ${lineAt(text, Number(position))}`;
-    throw new ValidationError(
-      path,
-      `the file must be JSON, got a syntax error${where}: export it again, with --format json`,
-    );
-  }
-}
-
-/** Rejects deep nesting, and whole numbers that JavaScript would round, such as a 64-bit id in a binding. */
-function assertRepresentable(path: string, text: string): void {
-  let depth = 0;
-  for (const { 0: token, index } of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{}]|\d[\d.eE+-]{15,}/g)) {
-    if (token === '[' || token === '{') depth += 1;
-    if (token === ']' || token === '}') depth -= 1;
-    if (depth > LIMITS.depth) {
-      throw new ValidationError(
-        path,
-        `objects and lists must be nested at most ${LIMITS.depth} deep, got more in line ${lineAt(text, index)}`,
-      );
-    }
-    if (/^\d+$/.test(token) && String(Number(token)) !== token) {
-      throw new ValidationError(
-        path,
-        `line ${lineAt(text, index)} has the number ${token}, which would be rounded to ${Number(token)}: ` +
-          'write a smaller number, or remove the object from the file and let its client declare it',
-      );
-    }
-  }
-}
-
-function lineAt(text: string, position: number): number {
-  return text.slice(0, position).split('\n').length;
 }
 
 function validateDefinitionsFile(path: string, content: unknown): Entry {

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS } from '../../../lib/core/model/input-limits';
+import { readJsonFile } from '../../../lib/core/model/text/json-file';
 import { readTextFile } from '../../../lib/core/model/text/text-file';
 import { Secret } from '../../../lib/core/secret';
 import { DefinitionsBuilder } from '../../../lib/rabbitmq/declarations/definitions-builder';
@@ -67,6 +68,13 @@ it('refuses a folder to restore by the size of all its files', async () => {
   await expect(suppliedFile(join(path, '..'))).rejects.toThrow('less than 2 GiB, got 2200000000 bytes');
 });
 
+it('names a damaged JSON file and the line', () => {
+  const path = save('{\n"app": "node main.mts",\n}', 'cdktf.json');
+  expect(() => readJsonFile(path)).toThrow(
+    /cdktf\.json: the file must be JSON, got a syntax error in line 3/,
+  );
+});
+
 it('refuses a password file that Terraform would normalise', () => {
   expect(() => Secret.fromFile(save('cafe\u0301\n'))).toThrow('must be in Unicode form NFC');
 });
@@ -77,7 +85,7 @@ describe('a definitions file', () => {
 
   it.each([
     [`${'['.repeat(20_000)}${']'.repeat(20_000)}`, 'nested at most 64 deep, got more in line 2'],
-    ['1234567890123456789', 'line 2 has the number 1234567890123456789, which would be rounded'],
+    ['1234567890123456789', 'must not need rounding, got 1234567890123456789 in line 2'],
   ])('is refused for what cannot be passed on: %#', (value, message) => {
     expect(withValue(value)).toThrow(message);
   });
