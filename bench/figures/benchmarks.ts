@@ -1,5 +1,4 @@
-/** Renders the results of `npm run bench`: the table of speed, the missed targets and the full clusters. */
-import { describeBound, isKept } from '../report';
+/** Renders the results of `npm run bench`: the table of speed, and the full clusters. */
 import { Question, QUESTIONS } from './questions';
 import { Benchmark, Summary } from './results';
 import { renderTable } from './table';
@@ -7,10 +6,6 @@ import { renderTable } from './table';
 const FULL = 'Full ';
 
 export function renderBenchmarks(benchmarks: readonly Benchmark[]): string {
-  const targets = benchmarks.flatMap((benchmark) =>
-    benchmark.figures.filter(({ bound }) => bound !== undefined).map((figure) => ({ benchmark, figure })),
-  );
-  const missed = targets.filter(({ figure }) => !isKept(figure));
   const full = benchmarks.filter(({ title }) => title.startsWith(FULL));
   return [
     '## Speed',
@@ -21,17 +16,6 @@ is a median. A difference is "within the noise" if either median lies in the ran
       QUESTIONS.flatMap((question) =>
         benchmarks.filter(({ title }) => title === question.part).map((each) => answer(question, each)),
       ),
-    ),
-    '## Targets',
-    `The benchmarks meet ${targets.length - missed.length} of their ${targets.length} targets. They miss these:`,
-    renderTable(
-      ['Target', 'Bound', 'Measured', 'Benchmark'],
-      missed.map(({ benchmark, figure }) => [
-        figure.what,
-        describeBound(figure),
-        `**${figure.value.toFixed(2)}**`,
-        nameOf(benchmark),
-      ]),
     ),
     '## Full clusters',
     `These clusters run on Docker under numbered traffic. Each time is one run of a whole command, and a fault lasts until

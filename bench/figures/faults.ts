@@ -10,9 +10,6 @@ interface ProductRuns {
   readonly runs: Readonly<Record<string, string>>;
 }
 
-/** What release 0.7.0 lost in one round of the run `valkey`. That run may lose a fifth of it. */
-export const VALKEY_LOST_BY_0_7 = 581;
-
 export const PRODUCTS: readonly ProductRuns[] = [
   {
     title: 'RabbitMQ',
@@ -55,8 +52,7 @@ export const PRODUCTS: readonly ProductRuns[] = [
     note:
       'The waits include those of clients that ask the sentinels. Without `WAIT`, an isolated primary ' +
       'acknowledges writes that are then lost. In a stall its process wakes up during its failover, and in a ' +
-      'freeze its whole container, which `valkey-wait` leaves out. With its own defaults, release 0.7.0 lost ' +
-      `${VALKEY_LOST_BY_0_7} writes in the faults of \`valkey\`.`,
+      'freeze its whole container, which `valkey-wait` leaves out.',
     runs: {
       valkey: 'Writes without `WAIT`',
       'valkey-wait': '`WAIT 1`',

@@ -113,9 +113,9 @@ export const QUESTIONS: readonly Question[] = [
     answer: 'kafka: status',
     beside: ['kafka: cdktf synth', 'for `cdktf synth`'],
   },
-  ...['RabbitMQ, a tenth', 'RabbitMQ, full', 'Kafka, a tenth', 'RocketMQ, a tenth'].map(
+  ...['RabbitMQ, full', 'RabbitMQ, a tenth', 'Kafka, a tenth', 'RocketMQ, a tenth'].map(
     (cluster): Question => ({
-      what: `${cluster}: a rolling change`,
+      what: `${cluster.replace(', a tenth', ' with 10% of that data').replace(', full', ' with the data of [Full clusters](#full-clusters)')}: a rolling change`,
       part: 'Rolling changes',
       answer: `${cluster}: cdktf deploy`,
       beside: [`${cluster}: script`, 'with a script'],

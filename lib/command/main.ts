@@ -31,30 +31,10 @@ another deployment, or several deployments on ECS match, they all stop. adopt an
 are meant for a lost state, and only warn about a single match. To work without the state, set
 BROKERS_DEPLOYMENT to the id that the error prints, with commas between several.
 
-Upgrades: if release 0.4.0 or earlier has deployed a stack last, deploy it before you change its
-hosts or backups with a command. Until then, such commands stop and change nothing. Those that
-read still work, and so do cli, adopt, move and discard. A deploy that fails also counts, so you
-can then run recover or admit.
-
-adopt, discard, move and a restore from another cluster write to the state. So do replace,
-rotate and "images --upload", which apply a plan. Terraform's whole output of the last apply,
-without secrets, is in cdktf.out/STACK.apply.log.
-
-The lock: deploys and commands that change hosts take a lock that is stored on the hosts, so it
-works across computers. A deploy waits up to an hour for it; a command fails and names the
-holder. If the holder dies, the lock expires after 90 s, or at once on its own computer. A deploy
-releases it between its steps, so only Terraform's state lock keeps two deploys apart.
-
-A running service is stopped only while a majority of the hosts store the lock. Stopped ECS
-instances do not count towards the total. Unreachable SSH servers do, unless BROKERS_WITHOUT
-confirms that they are off. Without a majority, a deploy, restart and repair still start what is
-down, and recover works. On Docker the lock is a volume, cdktf-brokers-lock-*, so free some
-space if the engine's disk is completely full.
-
-After Ctrl-C, a command starts the services that it has stopped, and releases the lock. A
-restore that has begun to overwrite data finishes that first.
-
-Exit code: 0 done, 1 failed, 2 wrong usage, 3 status found a difference, 130 Ctrl-C.`;
+Stored formats: if a deployment's format is too old for a command that changes its hosts or
+backups, the command stops and changes nothing. Deploy first. Commands that read still work, and
+so do cli, adopt, move and discard. A deploy that fails also counts, so you can then run recover
+or admit.`;
 
 type CommandLoaders = Readonly<Record<string, () => Promise<Command>>>;
 

@@ -32,6 +32,7 @@ export const SLOW_UNIT = [
   'test/core/across-stacks.test.ts',
   'test/core/client-values.test.ts',
   'test/core/deploy-summary.test.ts',
+  'test/core/model/error-report.test.ts',
   'test/core/shared-rules.test.ts',
   'test/core/terraform/cli/stack-state.test.ts',
   'test/core/terraform/expressions/text.test.ts',

@@ -188,7 +188,7 @@ describe('mirrored queues under the checker', () => {
         moreFaults: [
           kill('kill leader', leader),
           pause('pause leader', leader, [2, 5]),
-          kill('kill proxy with the address', () => cluster.holder()),
+          kill('kill the proxy that has the VIP', () => cluster.holder()),
           diskAlarm(anyOf(BROKERS)),
           killAll(BROKERS),
         ],

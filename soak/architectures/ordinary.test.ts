@@ -137,7 +137,7 @@ describe('an ordinary cluster under the checker', () => {
         moreFaults: [
           stop('stop home', target),
           pause('pause home', target, [2, 5]),
-          kill('kill proxy with the address', () => cluster.holder()),
+          kill('kill the proxy that has the VIP', () => cluster.holder()),
           diskAlarm(anyOf(BROKERS)),
           killAll(BROKERS),
         ],

@@ -87,7 +87,7 @@ describe('quorum queues under the checker', () => {
           stop('stop leader', leader),
           pause('pause leader', leader),
           cutOff('cut leader off', leader, BROKERS),
-          kill('kill proxy with the address', () => cluster.holder()),
+          kill('kill the proxy that has the VIP', () => cluster.holder()),
           diskAlarm(anyOf(BROKERS)),
           killAll(BROKERS),
         ],

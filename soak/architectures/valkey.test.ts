@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { VALKEY_LOST_BY_0_7 } from '../../bench/figures/faults';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
 import { Fault } from '../../test/e2e/checker/fault';
 import {
@@ -25,6 +24,9 @@ import {
 } from '../../test/e2e/valkey/checked';
 import { DefaultReplication } from '../../test/e2e/valkey/default-replication';
 import { Disks } from '../recovery/disks';
+
+/** What release 0.7.0 lost in one round of the run `valkey`. That run may lose a fifth of it. */
+const VALKEY_LOST_BY_0_7 = 581;
 
 /** The default of `downAfterMilliseconds`. */
 const TIMEOUT_SECONDS = 5;

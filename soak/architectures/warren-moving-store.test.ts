@@ -133,7 +133,7 @@ describe('a warren whose store moves under the checker', () => {
           kill('kill active', active),
           stop('stop active', active),
           pause('pause active', active, [8, 12]),
-          kill('kill proxy with the address', () => new LocalCluster(PREFIX, outputs).holder()),
+          kill('kill the proxy that has the VIP', () => new LocalCluster(PREFIX, outputs).holder()),
           diskAlarm(active),
         ],
         whole: async () => standsBy((await roles()).standby),

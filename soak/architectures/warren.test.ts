@@ -145,7 +145,7 @@ describe('a warren with independent stores under the checker', () => {
         faults: [
           stop('stop active', active),
           cutOff('cut active off', active, [...HOSTS, ...proxiesOf(PREFIX)]),
-          kill('kill proxy with the address', () => new LocalCluster(PREFIX, outputs).holder()),
+          kill('kill the proxy that has the VIP', () => new LocalCluster(PREFIX, outputs).holder()),
         ],
         moreFaults: [
           kill('kill active', active),

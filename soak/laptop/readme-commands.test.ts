@@ -70,7 +70,7 @@ class Reader {
   }
 
   private async replaceProgram(text: string): Promise<void> {
-    const file = await this.pathOf('main.ts');
+    const file = await this.pathOf('main.mts');
     expect(existsSync(file), 'init has written the file that the README names').toBe(true);
     writeFileSync(file, text);
     await this.run('npx cdktf synth');
@@ -98,7 +98,7 @@ class Reader {
   }
 
   private async preview(line: string): Promise<void> {
-    const file = await this.pathOf('main.ts');
+    const file = await this.pathOf('main.mts');
     const program = readFileSync(file, 'utf8');
     writeFileSync(
       file,

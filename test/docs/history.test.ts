@@ -1,8 +1,6 @@
 // Pages describe today's product. Only the changelog speaks of earlier releases.
 import { pages } from './repository';
 
-/** The pages that are generated from help texts and benchmarks, and the changelog. */
-const EXEMPT = ['CHANGELOG.md', 'docs/commands.md', 'docs/figures.md'];
 const HISTORY = [
   /\b(?:release|from|of|since|before|until|in) 0\.\d(?:\.\d)?\b(?![.\d]| (?:s|ms|of|to)\b)/i,
   /\b0\.\d(?:\.\d)? or (?:earlier|before|older)/,
@@ -33,7 +31,7 @@ it.each([
 
 it('no page speaks of an earlier release', () => {
   const found = pages()
-    .filter(({ path }) => !EXEMPT.includes(path))
+    .filter(({ path }) => path !== 'CHANGELOG.md')
     .flatMap(({ path, text }) => findHistory(text).map((sentence) => `${path}: ${sentence}`));
   expect(found).toEqual([]);
 });

@@ -41,8 +41,7 @@ The project's files appear when ./${LAUNCHER} first runs. You can edit them ther
 image needs a new bundle. To update, unpack a newer bundle over the old folder. That replaces
 node_modules, and keeps the state and the files that were edited there. A file that changed on
 both sides gets FILE.from-bundle beside it: merge that into yours, and delete it. Until then,
-only status, alerts, logs, connect and support run. After a bundle of 0.6.0 or before, each
-file that differs needs that step.
+only status, alerts, logs, connect and support run.
 
 All packages must be inside the project, and app in cdktf.json may use node and npx, but not
 npm. hashicorp/external and hashicorp/tls are packed too. A stack with a remote module or any other

@@ -16,6 +16,8 @@ const LIBRARY_PREFIX = `${resolve(__dirname, '../..')}${sep}`;
 const PROGRAM_FRAME = /^\s+at .*:\d+:\d+\)?$/;
 const TOOL_FRAME = /[( ]node:|[\\/]node_modules[\\/](?:cdkt[fn]|constructs|tsx)[\\/]/;
 const SYNTH_FRAME = /\.(?:synth|fullSynth|synthHcl) \(.*[\\/]node_modules[\\/]cdkt[fn][\\/]/;
+/** The caller of these functions has no part in a mistake, which is in a YAML file. */
+const YAML_FRAME = /^\s+at .*\b(?:readEnvironments|addEnvironment)\]? \([^]*/m;
 /** Node's default for `Error.stackTraceLimit`. */
 const MAX_FRAMES = 10;
 /** A subject is a path, and up to three parts that each follow `: `. */
@@ -66,6 +68,7 @@ export function listProgramFrames(
 ): readonly string[] {
   const creation = isInSynth(trace) ? findCreation(message, findOwner(message) ?? construct) : undefined;
   return String((creation ?? trace).stack)
+    .replace(YAML_FRAME, '')
     .split('\n')
     .filter((line) => PROGRAM_FRAME.test(line) && !TOOL_FRAME.test(line) && !line.includes(LIBRARY_PREFIX))
     .slice(0, MAX_FRAMES);

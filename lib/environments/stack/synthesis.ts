@@ -16,7 +16,7 @@ const MANIFEST = 'manifest.json';
  * Synthesises the app that `create` returns. Use it instead of `app.synth()`.
  *
  * - It checks the local state of every stack for truncation, also of those without this library's constructs.
- * - It prints invalid input without a stack trace, and sets the exit code to 1.
+ * - It prints invalid input with only the lines of your program, and sets the exit code to 1.
  * - It stops `diff`, `deploy` and `destroy` of an Alibaba Cloud stack that has no credentials, and names the
  * variables to set.
  *
@@ -78,7 +78,7 @@ export function synthesise(variables: Record<string, string | undefined>, create
 
 /** Explains bad input or a file that cannot be read or written, for which a stack trace would not help. */
 export function sentenceOf(error: unknown): string | undefined {
-  if (error instanceof ValidationError) return error.message;
+  if (error instanceof ValidationError) return error.stack?.replace(`${error.name}: `, '');
   if (!(error instanceof Error)) return undefined;
   if ('syscall' in error && 'path' in error)
     return 'code' in error && (error.code === 'EACCES' || error.code === 'EPERM')

@@ -54,6 +54,26 @@ describe('a mistake that ends the program is printed once, with its line', () =>
     expect(result).toMatchObject({ code: 1, stdout: '' });
   });
 
+  it('in the function of runApp, but not for a mistake in YAML', async () => {
+    const IMPORT = "import { readEnvironments, runApp } from 'cdktf-brokers/environments';";
+    const within = (line: string) => [IMPORT, 'runApp(() => {', line, 'return app; }); process.exit();'];
+    mkdirSync(join(project, 'environments'));
+    writeFileSync(join(project, 'environments/prod.yaml'), '0571: a');
+    const [typed, yaml] = await Promise.all([
+      runProgram('run.mts', within(`${CLUSTER} ${BAD_QUEUE}`)),
+      runProgram('yaml.mts', within("readEnvironments('environments', {});")),
+    ]);
+    expect(linesOf(typed)).toEqual([
+      expect.stringMatching(/^shop\/mq.*got -5/),
+      'at run.mts:8',
+      'at run.mts:7',
+    ]);
+    expect(linesOf(yaml)).toEqual([
+      expect.stringContaining('prod.yaml'),
+      expect.stringContaining('line 1: '),
+    ]);
+  });
+
   it("in a constructor with several problems, through the program's own function", async () => {
     const result = await runProgram('list.mts', ['function add(): void {', TWO_PROBLEMS, '}', 'add();']);
     expect(linesOf(result)).toEqual([
