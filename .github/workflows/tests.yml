@@ -48,17 +48,33 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      # Builds the Docker provider and actionlint if they cannot be downloaded.
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.27'
+          cache: false
       - uses: hashicorp/setup-terraform@v3
         with:
           terraform_version: '~1.11.0'
           # The wrapper adds to the output, which the tests read.
           terraform_wrapper: false
-      - name: Install Maven and the clients that tests run
+      - name: Install Maven
+        env:
+          RELEASE: 3.10.3
+          SHA512: 7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
+        run: |
+          cd "$RUNNER_TEMP"
+          curl --fail --silent --show-error --retry 3 --output maven.tar.gz \
+            "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$RELEASE/apache-maven-$RELEASE-bin.tar.gz"
+          echo "$SHA512  maven.tar.gz" | sha512sum --check
+          tar -xzf maven.tar.gz
+          echo "$PWD/apache-maven-$RELEASE/bin" >> "$GITHUB_PATH"
+      - name: Install the clients that tests run
         run: |
           sudo apt-get update
-          sudo apt-get install --yes --no-install-recommends amqp-tools maven openssh-client
+          sudo apt-get install --yes --no-install-recommends amqp-tools openssh-client
       - name: Check that root finds the programs
-        run: sudo env "PATH=$PATH" which chromium docker javac keytool micromamba mvn openssl perl script terraform
+        run: sudo env "PATH=$PATH" which chromium docker go javac keytool micromamba mvn openssl perl script terraform
       - name: Let root read the checkout
         run: sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
 

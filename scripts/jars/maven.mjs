@@ -13,7 +13,7 @@ const ARGUMENTS = [
   '--batch-mode',
   '--quiet',
   '--strict-checksums',
-  'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies',
+  'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies',
   '-DincludeScope=runtime',
   '-DoutputDirectory=jars',
   '-Dmdep.useRepositoryLayout',
@@ -27,7 +27,8 @@ const OTHER_PLATFORM = /-(osx-\w+|windows-\w+|linux-riscv64)\.jar$/;
  * @throws SetupError if Maven is missing or fails
  */
 export async function resolveList(declaration) {
-  if (which('mvn') === undefined) throw new SetupError('mvn is not on the PATH: install Maven 3 and a JDK.');
+  if (which('mvn') === undefined)
+    throw new SetupError('mvn is not on the PATH: install Maven 3.10 and JDK 25.');
   const folder = mkdtempSync(join(tmpdir(), 'brokers-jars-'));
   try {
     await download(folder, declaration);

@@ -11,7 +11,7 @@ import { hasApt } from './system.mjs';
 /** The packages of each environment. Pinned, because another release may report other problems. */
 const ENVIRONMENTS = {
   checkov: { checkov: '3.4.20' },
-  'python-lint': { ruff: '0.17.8', mypy: '2.5.0' },
+  'python-lint': { ruff: '0.17.9', mypy: '2.5.0' },
 };
 /** .python-version asks for 3.14, because checkov needs orjson, which has no build for 3.15. */
 const PYTHON = 'python3';

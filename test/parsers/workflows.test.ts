@@ -85,7 +85,8 @@ describe('the workflow of the tests', () => {
     /setup-terraform@/,
     /setup-micromamba@/,
     /setup-java@/,
-    /apt-get install .*maven/,
+    /setup-go@/,
+    /apache-maven-.*GITHUB_PATH/,
     /setup-python@/,
   ])('runs %s in every job, before the tests', (installer) => {
     const firstConditional = steps.findIndex((step) => step.if !== undefined);
