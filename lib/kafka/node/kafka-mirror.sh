@@ -51,6 +51,7 @@ run() {
     touch unchecked
   fi
   exec java -XX:+ExitOnOutOfMemoryError "-Xmx${HEAP_MIB}m" -Dlog4j2.configurationFile=/etc/mirror/log4j2.properties \
+    --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow \
     -cp '/opt/kafka/lib/*' "$main" "${arguments[@]}" > >(follow) 2>&1
 }
 

@@ -28,7 +28,10 @@ NO_PAUSE = WAITING.with_name("no-pause")
 RECOVERING = WAITING.with_name("recovering")
 # Is locked while this broker's container adds missing replicas, and has the output of the last attempt.
 REPLICATING = WAITING.with_name("replicating")
-JAVA_TOOL = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/kafka/lib/*"]
+JAVA_TOOL = [
+    *["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/kafka/lib/*"],
+    *["--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow"],
+]
 TOPIC, BROKER = 2, 4
 # A voter that fetched everything this recently can take part in an election.
 CAUGHT_UP_MILLISECONDS = 2000

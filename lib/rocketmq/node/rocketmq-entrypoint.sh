@@ -83,4 +83,5 @@ cd "$data"
 exec "${runner[@]}" setpriv --reuid=rocketmq --regid=rocketmq --init-groups java \
   "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m" "-XX:MaxDirectMemorySize=${DIRECT_MIB}m" -XX:+ExitOnOutOfMemoryError \
   --add-exports java.base/jdk.internal.ref=ALL-UNNAMED "${options[@]}" \
+  --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow \
   -Drocketmq.home.dir=/opt/rocketmq "-Duser.home=$data" -cp '/opt/rocketmq/conf:/opt/rocketmq/lib/*' "$MAIN" "$@"

@@ -19,6 +19,7 @@ def mqadmin() -> None:
         Path(home, "conf").mkdir()
         Path(home, "conf/tools.yml").write_text(json.dumps(login))
         java = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/rocketmq/lib/*"]
+        java += ["--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow"]
         variables = {"ROCKETMQ_HOME": home, "NAMESRV_ADDR": ";".join(CLUSTER["nameServers"].values())}
         tool = "org.apache.rocketmq.tools.command.MQAdminStartup"
         code = subprocess.call(

@@ -50,6 +50,7 @@ def write_users(users: list[Told], rules: list[Told]) -> None:
   server = subprocess.Popen(['setpriv', '--reuid=rocketmq', '--regid=rocketmq', '--init-groups', 'java',
     f'-Xmx{os.environ["HEAP_MIB"]}m', '-XX:TieredStopAtLevel=1', '--add-exports',
     'java.base/jdk.internal.ref=ALL-UNNAMED', '-Dtls.server.mode=disabled',
+    '--enable-native-access=ALL-UNNAMED', '-Dsun.misc.unsafe.memory.access=allow',
     '-Drocketmq.home.dir=/opt/rocketmq', f'-Duser.home={OTHER}', '-cp',
     '/opt/rocketmq/conf:/opt/rocketmq/lib/*', os.environ['MAIN'], '-c', path], stdout=subprocess.DEVNULL)
   try:

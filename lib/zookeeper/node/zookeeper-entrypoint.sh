@@ -29,4 +29,5 @@ mapfile -t limit < <(sed -n 's/^jute\.maxbuffer=\([0-9]*\).*/-Djute.maxbuffer=\1
 exec "${as_server[@]}" java "-Xms$((HEAP_MIB / 3))m" "-Xmx${HEAP_MIB}m" -XX:MaxGCPauseMillis=50 \
   "${limit[@]}" "-XX:OnOutOfMemoryError=touch $home/out-of-heap-$HEAP_MIB" -XX:+ExitOnOutOfMemoryError \
   -Dlogback.configurationFile=/etc/zookeeper/logback.xml -Djava.security.auth.login.config=/etc/zookeeper/jaas.conf \
+  --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow \
   -cp '/opt/zookeeper/lib/*' org.apache.zookeeper.server.quorum.QuorumPeerMain "$home/zoo.cfg"

@@ -39,6 +39,7 @@ def java(*words: str) -> list[str]:
     """Returns the command that runs one of ZooKeeper's tools without a log."""
     return [
         *["java", "-Xmx64m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/zookeeper/lib/*"],
+        *["--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow"],
         "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
         "-Dslf4j.internal.verbosity=ERROR",
         *words,

@@ -47,6 +47,7 @@ export const ROW: Row = {
     return { product, endpoint: product.bootstrapServers.join(',') };
   },
   servers: ['1-broker', '2-broker', '3-broker'],
+  newImageOn: /-\d-broker$/,
   values: [400, 450],
   valuesOf: async ({ administrator }) => {
     const all = ['--describe', '--all', '--entity-type=brokers'];
