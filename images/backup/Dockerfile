@@ -18,7 +18,7 @@ ARG GO_MIRROR=
 COPY compile.sh authorities.cr[t] /recipe/
 COPY --from=restic /etc/passwd /usr/bin/resti[c] /programs/
 RUN set -e; \
-    [ -e /programs/restic ] || sh /recipe/compile.sh github.com/restic/restic@v0.19.1 '' ./cmd/restic; \
+    [ -e /programs/restic ] || sh /recipe/compile.sh github.com/restic/restic@v0.20.0 '' ./cmd/restic; \
     rm -rf /tmp/go
 
 FROM base

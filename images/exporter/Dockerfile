@@ -21,9 +21,9 @@ COPY compile.sh authorities.cr[t] /recipe/
 COPY --from=node-exporter /etc/passwd /bin/node_exporte[r] /programs/
 COPY --from=redis-exporter /etc/nsswitch.conf /redis_exporte[r] /programs/
 RUN set -e; \
-    [ -e /programs/node_exporter ] || sh /recipe/compile.sh github.com/prometheus/node_exporter@v1.11.1 \
+    [ -e /programs/node_exporter ] || sh /recipe/compile.sh github.com/prometheus/node_exporter@v1.13.1 \
         github.com/prometheus/common/version.Version= .; \
-    [ -e /programs/redis_exporter ] || sh /recipe/compile.sh github.com/oliver006/redis_exporter@v1.86.0 \
+    [ -e /programs/redis_exporter ] || sh /recipe/compile.sh github.com/oliver006/redis_exporter@v1.102.0 \
         main.BuildVersion=v .; \
     rm -rf /tmp/go
 

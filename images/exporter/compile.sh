@@ -13,7 +13,7 @@ if ! command -v go >/dev/null; then
 fi
 
 # Debian's Go only downloads this toolchain. It checks that and each module against Go's checksum database.
-export GOTOOLCHAIN=go1.27.4 GOPROXY="${GO_MIRROR:-}" CGO_ENABLED=0
+export GOTOOLCHAIN=go1.27.5 GOPROXY="${GO_MIRROR:-}" CGO_ENABLED=0
 export GOPATH=/tmp/go GOCACHE=/tmp/go/cache
 # `go install` rejects a module that has replace directives.
 go mod download "$module"

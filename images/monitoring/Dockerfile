@@ -26,10 +26,10 @@ COPY --from=alertmanager /etc/passwd /bin/alertmanage[r] /bin/amtoo[l] /programs
 RUN set -e; \
     for name in victoria-metrics vmalert; do \
         [ ! -e /programs/$name-prod ] || mv /programs/$name-prod /programs/$name; \
-        [ -e /programs/$name ] || sh /recipe/compile.sh github.com/VictoriaMetrics/VictoriaMetrics@v1.154.1 \
+        [ -e /programs/$name ] || sh /recipe/compile.sh github.com/VictoriaMetrics/VictoriaMetrics@v1.159.0 \
             github.com/VictoriaMetrics/VictoriaMetrics/lib/buildinfo.Version=v ./app/$name; \
     done; \
-    [ -e /programs/alertmanager ] || sh /recipe/compile.sh github.com/prometheus/alertmanager@v0.34.2 \
+    [ -e /programs/alertmanager ] || sh /recipe/compile.sh github.com/prometheus/alertmanager@v0.35.1 \
         github.com/prometheus/common/version.Version= ./cmd/alertmanager ./cmd/amtool; \
     rm -rf /tmp/go /programs/passwd
 

@@ -1,6 +1,6 @@
 import { KnownSeries, SoftwareVersion } from '../core/model/product/software-version';
 
-const KNOWN: KnownSeries<'monitoring'> = { kind: 'monitoring', oldest: '1.151', newest: '1.154' };
+const KNOWN: KnownSeries<'monitoring'> = { kind: 'monitoring', oldest: '1.151', newest: '1.159' };
 
 /** The minimum release series of VictoriaMetrics. The package's image may have a later one. */
 export class MonitoringVersion extends SoftwareVersion<'monitoring'> {
@@ -8,7 +8,7 @@ export class MonitoringVersion extends SoftwareVersion<'monitoring'> {
   public static readonly V1_151 = new MonitoringVersion(KNOWN, '1.151');
 
   /**
-   * Parses a version. A series after 1.154 is treated like 1.154, with a warning.
+   * Parses a version. A series after 1.159 is treated like 1.159, with a warning.
    * @throws ValidationError for anything but a series or a release, and for an earlier series
    */
   public static of(version: string): MonitoringVersion {

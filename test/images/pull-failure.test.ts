@@ -88,7 +88,11 @@ const MIRROR = { registry: 'hub.example.com:5000/cache' };
 const RABBITMQ = buildSpecFor('test', { kind: 'rabbitmq', version: '4.3' });
 const PROXY = buildSpecFor('test', { kind: 'proxy', version: '3.2' });
 const KAFKA = buildSpecFor('test', { kind: 'kafka', version: '4.4' });
-const BACKUP = buildSpecFor('test', { kind: 'backup', version: '0.19' });
+/** Copies its program from an image that has a pinned digest, like the images of the others. */
+const BACKUP: BuildSpec = {
+  ...buildSpecFor('test', { kind: 'backup', version: '0.19' }),
+  programs: { RESTIC: RABBITMQ.official ?? '' },
+};
 
 /** An engine whose pulls fail with `errors`, and then with the last of them. Only Kafka needs a base. */
 function failingEngine(spec: BuildSpec, ...errors: string[]): RecordingEngine {

@@ -77,8 +77,9 @@ export function describeLifeCycle<Site extends ISite>(
         async () => {
           const { cluster } = life;
           // That release gave its watchdogs no security option. They hold no data and no connection.
+          // Its backup sidecars have an older restic.
           const restarted = (await expectUpgrade(cluster)).filter(
-            (name) => !/\.(starter|keeper)$/.test(name),
+            (name) => !/\.(starter|keeper)$|-backup$/.test(name),
           );
           const changed = cluster.row.newImageOn === undefined ? [] : [...cluster.servers];
           expect(restarted.filter((name) => cluster.row.newImageOn?.test(name) !== true)).toEqual([]);

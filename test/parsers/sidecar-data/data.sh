@@ -63,7 +63,7 @@ case $1 in
   write_monitoring)
     start_metrics
     request $metrics/api/v1/import/prometheus "$(for i in {1000..1999}; do echo "saved $((i * i % 997)) 179000${i}000"; done)"
-    request $metrics/internal/force_flush
+    request $metrics/internal/force_flush ''
     kill $! && wait $!
     start_alerts
     amtool --alertmanager.url=$alerts silence add --author=test --comment=test --duration=50y alertname=Silenced
