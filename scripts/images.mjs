@@ -23,7 +23,7 @@ Debian's packages otherwise.
   --kafka            also the image of Kafka, which is always built here, from Maven Central
   --zookeeper        also the image of ZooKeeper, which is always built here, from Maven Central
   --valkey           also the image of Valkey, which is always built here, from Debian's packages
-  --valkey-series 9.1
+  --valkey-series 8.1
                      also the image of Valkey of that release series, ${VALKEY_SERIES.join(' or ')}
   --monitoring       also the images of the monitoring host and of the exporters, which are always built here
   --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the names that an environment with

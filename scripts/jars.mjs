@@ -14,8 +14,8 @@ const LISTS = findLists();
 const IMAGES = [...new Set(LISTS.map(({ image }) => image))];
 const HELP = `Usage: npm run jars [-- [IMAGE] [OPTION]]
 
-Regenerates images/IMAGE/jars*.sha256 from jars.yaml and the releases in series.json, and prints
-the jars that change. Needs Maven 3 and a JDK. See docs/contributing/java-images.md.
+Regenerates images/IMAGE/jars*.sha256 from jars*.yaml and the releases in series.json, and prints
+the jars that change. Needs Maven 3.10 and JDK 25. See docs/contributing/java-images.md.
 
   IMAGE     ${IMAGES.join(', ')}; default: all
   --check   only compare the lists

@@ -14,7 +14,7 @@ const { server, sentinel } = VALKEY_PORTS;
 export const VALKEY: Product<ValkeyVersion> = {
   kind: 'valkey',
   title: 'Valkey',
-  defaultVersion: ValkeyVersion.V8_1,
+  defaultVersion: ValkeyVersion.V9_1,
   readyTimeoutSeconds: 300,
   // The endpoint has the sentinels' ports, since clients ask them first.
   endpoint: { port: sentinel.plain, tlsPort: sentinel.tls },

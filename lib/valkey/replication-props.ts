@@ -46,9 +46,10 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
    *
    * An upgrade to 9.1 cannot be rolled back, because 8.1 cannot read its files.
    *
-   * For an image of Redis, leave it out. Redis 8.0 can take over from Valkey 8.1, but not the reverse. The
-   * modules of the official Redis 8 image are not loaded, because its entry point does not run.
-   * @default ValkeyVersion.V8_1
+   * For an image of Redis, leave it out. Redis 8.0 can take over from Valkey 8.1, with `V8_1` set for that
+   * deploy, but not from 9.1, and not the reverse. The modules of the official Redis 8 image are not loaded,
+   * because its entry point does not run.
+   * @default ValkeyVersion.V9_1
    */
   readonly version?: ValkeyVersion;
   /**

@@ -15,7 +15,7 @@ export class ValkeyVersion extends SoftwareVersion<'valkey'> {
    * @throws ValidationError for anything else, and for an earlier series
    */
   public static of(version: string): ValkeyVersion {
-    const way = `write e.g. '${KNOWN.oldest}', and leave it out for an image of Redis`;
+    const way = `write e.g. '${KNOWN.newest}', and leave it out for an image of Redis`;
     return new ValkeyVersion(KNOWN, ValkeyVersion.checked(version, KNOWN, way));
   }
 }

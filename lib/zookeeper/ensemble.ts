@@ -14,6 +14,7 @@ import { renderEnsembleJson } from './config/ensemble-json';
 import { renderZooCfg } from './config/zoo-cfg';
 import { ZooKeeperEnsembleProps } from './ensemble-props';
 import { zooKeeperAlerts } from './metrics/alerts';
+import { selectMetricNames } from './metrics/names';
 import { zooKeeperPanels } from './metrics/panels';
 import { endpointOf, renderProviderLines, withProvider } from './metrics/provider';
 import { OPTIONS } from './options.generated';
@@ -115,11 +116,12 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
   }
 
   protected override productMetrics(): ProductMetrics {
+    const names = selectMetricNames(this.version);
     return {
       product: ZOOKEEPER.kind,
       endpoints: this.nodes.map(endpointOf),
-      alerts: (series) => zooKeeperAlerts(series, this.nodes.length),
-      panels: zooKeeperPanels,
+      alerts: (series) => zooKeeperAlerts(series, names, this.nodes.length),
+      panels: (series) => zooKeeperPanels(series, names),
     };
   }
 
@@ -129,7 +131,9 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
     const servers = {
       settings: this.#settings,
       users: this.logins,
-      zooCfg: this.#zooCfg + (this.hasWatcher ? renderProviderLines(this, this.#settings.properties) : ''),
+      zooCfg:
+        this.#zooCfg +
+        (this.hasWatcher ? renderProviderLines(this, this.version, this.#settings.properties) : ''),
       ensembleJson: renderEnsembleJson(this.nodes, this.#settings.properties),
     };
     return {

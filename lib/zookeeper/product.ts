@@ -13,7 +13,7 @@ import { ZooKeeperVersion } from './version';
 export const ZOOKEEPER: Product<ZooKeeperVersion> = {
   kind: 'zookeeper',
   title: 'ZooKeeper',
-  defaultVersion: ZooKeeperVersion.V3_9,
+  defaultVersion: ZooKeeperVersion.V3_10,
   readyTimeoutSeconds: 180,
   endpoint: { port: ZOOKEEPER_PORTS.clients },
   clients: [{ name: 'zookeeper', port: ZOOKEEPER_PORTS.clients, reach: 'any' }],

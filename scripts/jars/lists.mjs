@@ -23,13 +23,14 @@ export function findLists() {
 }
 
 /**
- * All series of an image share one declaration.
+ * The series of an image share `jars.yaml`, unless a list has a declaration of its own name beside it.
  * @param {JarList} list
  */
-export async function readDeclaration({ image, release }) {
+export async function readDeclaration({ image, release, file: list }) {
   // Imported late, so that --help works before the dependencies are installed.
   const { parseDeclaration } = await import('./declaration.mjs');
-  const file = `images/${image}/jars.yaml`;
+  const own = list.replace(/\.sha256$/, '.yaml');
+  const file = existsSync(join(ROOT, own)) ? own : `images/${image}/jars.yaml`;
   return parseDeclaration(file, readIfPresent(file), release);
 }
 

@@ -31,7 +31,7 @@ const KAFKA_CLIENT = {
   expected: '10 s',
 };
 const ZOOKEEPER_CLIENT = {
-  name: 'cdktf-brokers-test/zookeeper-client:3.9',
+  name: 'cdktf-brokers-test/zookeeper-client:3.10',
   directory: join(ROOT, 'test/e2e/zookeeper/client-image'),
   expected: '10 s',
 };

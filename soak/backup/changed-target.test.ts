@@ -32,7 +32,7 @@ beforeAll(async () => {
   await must('docker', 'network', 'create', '--subnet=172.29.183.0/24', S3_NETWORK);
   s3 = await S3Service.createWithTls('172.29.183.1:19000');
   const place = { prefix: 'e2e-bct', subnet: '172.29.184.0/24' };
-  saved = new Saved({ ...place, product: 'valkey', name: 'it', hosts: 3, target: s3.url });
+  saved = new Saved({ ...place, product: 'valkey', series: '8.1', name: 'it', hosts: 3, target: s3.url });
   saved.environment = { TF_VAR_access_key_id: s3.accessKeyId, TF_VAR_secret_access_key: s3.secretAccessKey };
   saved.use(earlier.app, 'saved');
   await saved.mustApply();

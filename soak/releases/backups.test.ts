@@ -13,6 +13,7 @@ const saved = new Saved({
   prefix: 'e2e-bup',
   subnet: '172.29.179.0/24',
   product: 'valkey',
+  series: '8.1',
   name: 'old',
   hosts: 3,
   target,

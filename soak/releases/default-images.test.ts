@@ -57,7 +57,11 @@ describe(`an upgrade from ${COMMIT} with the package's images`, { timeout: 2_400
   it('restarts each service once on own servers', async () => {
     const site = await ServersSite.start('default-images', '172.25.85.0/24', ['docker']);
     await site.mountShare('/var/backups/brokers');
-    const deployment = await DeployedRow.of('valkey', { ...site.place, backupTo: '/var/backups/brokers' });
+    const deployment = await DeployedRow.of('valkey', {
+      ...site.place,
+      series: '8.1',
+      backupTo: '/var/backups/brokers',
+    });
     onTestFinished(async () => {
       await site.remove();
       await deployment.remove();

@@ -44,7 +44,7 @@ async function findBackup(id = ''): Promise<StoredBackup | undefined> {
 beforeAll(async () => {
   earlier = await EarlierVersion.at(PREVIOUS_RELEASE, { apps: ['contract'] });
   site = await ServersSite.start('backup-folder', '172.25.12.0/24', [], { hosts: 1 });
-  cluster = await DeployedRow.of('valkey', { ...site.place, backupTo: FOLDER });
+  cluster = await DeployedRow.of('valkey', { ...site.place, series: '8.1', backupTo: FOLDER });
   cluster.use(earlier.app, 'contract');
   cluster.setContext(PREVIOUS_FLAGS);
   await cluster.mustApply();

@@ -37,9 +37,9 @@ afterAll(() => valkey.remove());
 
 describe('Valkey 9.1', () => {
   it('follows 8.1 host by host, with no write lost', async () => {
-    await valkey.deployed({ images: imagesWith(older) });
+    await valkey.deployed({ series: '8.1', images: imagesWith(older) });
     expect(await releases()).toEqual(HOSTS.map(() => 'Valkey 8.1'));
-    expect(await lostBy(() => valkey.deployed({ images: imagesWith(newer) }))).toEqual([]);
+    expect(await lostBy(() => valkey.deployed({ series: '9.1', images: imagesWith(newer) }))).toEqual([]);
     expect(await releases()).toEqual(HOSTS.map(() => 'Valkey 9.1'));
   });
 

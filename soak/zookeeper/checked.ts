@@ -43,7 +43,7 @@ export class CheckedZooKeeper {
     const siteOf = (...endpoints: string[]): Site => ({ endpoints, username, password });
     const site = siteOf(...servers.split(','));
     return {
-      programs: ['ZooKeeper 3.9.7'],
+      programs: ['ZooKeeper 3.10.0'],
       clients: new ZooKeeperClients({ servers, user: username, password }),
       publishers: [
         { group: 'sessions', site, count: 3, routingKey: '' },

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Recipe } from '../../lib/images/build-spec';
+import { listRecipeKinds } from '../../lib/images/recipes';
 import { upgradeAnswers, UpgradeCondition, upgradeSources } from '../../lib/rabbitmq/versions/upgrades';
 import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
 import { ROOT } from './repository';
@@ -75,11 +76,17 @@ describe('the page of versions', () => {
     expect(page).toContain(`\`${readRecipes('proxy')['3.2']?.base}\``);
   });
 
-  it.each(['kafka', 'proxy', 'rocketmq', 'valkey', 'zookeeper'])('has the pinned releases of %s', (kind) => {
-    const releases = Object.values(readRecipes(kind)).flatMap(
-      ({ release, base }) => release ?? base?.split(':')[1] ?? [],
-    );
-    expect(releases).not.toEqual([]);
-    for (const release of releases) expect(sectionOf('Which series get fixes')).toContain(release);
-  });
+  it.each(listRecipeKinds().filter((kind) => kind !== 'rabbitmq'))(
+    'has the pinned releases of %s',
+    (kind) => {
+      const releases = Object.values(readRecipes(kind)).flatMap(({ release, base, programs = {} }) =>
+        [
+          release ?? base?.split(':')[1] ?? [],
+          ...Object.values(programs).map((image) => image.replace(/.*:v?/, '')),
+        ].flat(),
+      );
+      expect(releases).not.toEqual([]);
+      for (const release of releases) expect(sectionOf('Which series get fixes')).toContain(release);
+    },
+  );
 });

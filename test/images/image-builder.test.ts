@@ -51,9 +51,9 @@ describe('an image of the package', () => {
     const changes = await changesFor(MONITORING, new RecordingEngine(), { registry: 'hub.example.com' });
     for (const value of [
       'BASE=hub.example.com/library/debian:trixie-slim',
-      'VICTORIA_METRICS=hub.example.com/victoriametrics/victoria-metrics:v1.154.1',
-      'VMALERT=hub.example.com/victoriametrics/vmalert:v1.154.1',
-      'ALERTMANAGER=hub.example.com/prom/alertmanager:v0.34.2',
+      'VICTORIA_METRICS=hub.example.com/victoriametrics/victoria-metrics:v1.159.0',
+      'VMALERT=hub.example.com/victoriametrics/vmalert:v1.159.0',
+      'ALERTMANAGER=hub.example.com/prom/alertmanager:v0.35.1',
     ])
       expect(changes.at(-1)).toContain(` --build-arg=${value} `);
   });
@@ -71,7 +71,7 @@ describe('an image of the package', () => {
 
   it('is rejected for a series without a recipe', () => {
     expect(() => buildSpecFor('test', { kind: 'valkey', version: '7.2' })).toThrow(
-      'valkey 7.2: use 8.1, 9.1, or name one in images',
+      'valkey 7.2: use 9.1, 8.1, or name one in images',
     );
   });
 

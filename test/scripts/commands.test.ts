@@ -155,10 +155,10 @@ describe('images', () => {
 
   it('of older series are built on their own release of Debian, where the registry has no other', () => {
     docker(`case "$*" in *debian@*) ;; *) ${NO_REGISTRY} ;; esac`);
-    const { stdout } = call(['scripts/images.mjs', '--series', '4.0', '--valkey-series', '9.1']);
+    const { stdout } = call(['scripts/images.mjs', '--series', '4.0', '--valkey-series', '8.1']);
     expect(calls()).toContain(`${nameOf('rabbitmq', '4.0')} --build-arg=BASE=debian:trixie-slim `);
     expect(stdout).toContain(
-      `rabbitmq 4.0  ${nameOf('rabbitmq', '4.0')}\nvalkey 9.1    ${nameOf('valkey', '9.1')}\n`,
+      `rabbitmq 4.0  ${nameOf('rabbitmq', '4.0')}\nvalkey 8.1    ${nameOf('valkey', '8.1')}\n`,
     );
   });
 

@@ -1,6 +1,15 @@
 import { spawnSync, SpawnSyncReturns } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -45,6 +54,15 @@ describe('npm run jars', () => {
     expect(call('--check').status).toBe(0);
   });
 
+  it("prefers a declaration that has the list's name", () => {
+    write('images/shop/series.json', '{ "1.1": { "release": "1.1.9", "jars": "jars-1.1.sha256" } }');
+    call();
+    expect(read('pom.xml')).toContain('<artifactId>shop</artifactId><version>1.1.9<');
+    write('images/shop/jars-1.1.yaml', 'roots: [org:store:$release]');
+    call();
+    expect(read('pom.xml')).toContain('<artifactId>store</artifactId><version>1.1.9<');
+  });
+
   it('keeps the list if Maven fails', () => {
     write('mvn', '#!/bin/sh\necho no such artifact; exit 1');
     const { status, stderr } = call();
@@ -66,7 +84,9 @@ it.each(['kafka', 'mirror', 'rocketmq', 'zookeeper'])(
     const read = (file: string): string => readFileSync(join(ROOT, 'images', image, file), 'utf8');
     const series = JSON.parse(read('series.json')) as Record<string, { release: string; jars: string }>;
     for (const { release, jars } of Object.values(series)) {
-      const text = read('jars.yaml').replaceAll('$release', release);
+      const own = jars.replace('.sha256', '.yaml');
+      const declaration = existsSync(join(ROOT, 'images', image, own)) ? own : 'jars.yaml';
+      const text = read(declaration).replaceAll('$release', release);
       const { roots = [], overrides = [], extras = [] } = parse(text) as Record<string, string[]>;
       for (const [group, artifact, version] of [...roots, ...overrides, ...extras].map((each) =>
         each.split(':'),

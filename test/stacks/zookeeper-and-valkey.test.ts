@@ -105,9 +105,9 @@ describe.each([
 
 describe('settings', () => {
   it.each<[product: string, keys: object, text: string | RegExp, top?: object]>([
-    ['zookeeper', {}, 'registry.example.com/brokers/zookeeper:3.9'],
+    ['zookeeper', {}, 'registry.example.com/brokers/zookeeper:3.10'],
     ['zookeeper', { memoryMiB: 3000 }, /HEAP_MIB\W+2250/],
-    ['valkey', {}, 'registry.example.com/brokers/valkey:8.1'],
+    ['valkey', {}, 'registry.example.com/brokers/valkey:9.1'],
     ['valkey', {}, 'registry.example.com/brokers/redis:8.0', { images: { valkey: 'redis:8.0' } }],
     ['valkey', {}, 'shop-valkey-probe-password', { secrets: 'kms', ramRole: 'brokers' }],
     ['valkey', { downAfterMilliseconds: 4000 }, /down-after-milliseconds \S+ 4000/],
@@ -137,7 +137,7 @@ describe('settings', () => {
     ['zookeeper', { frontEnd: PAIR }, 'frontEnd: must be none, got haproxy-keepalived'],
     ['zookeeper', { topics: { a: {} } }, 'topics: is not a known setting'],
     ['zookeeper', { hosts: 4 }, /hosts must be .*got 4/],
-    ['zookeeper', { version: '3.10' }, 'no image for zookeeper 3.10'],
+    ['zookeeper', { version: '3.11' }, 'no image for zookeeper 3.11'],
     ['zookeeper', { version: '3.4' }, /got "?3\.4/, { images: { zookeeper: 'zookeeper:3.4' } }],
     ['valkey', { frontEnd: 'nlb' }, 'frontEnd: must be haproxy-keepalived or none, got nlb: a load balancer'],
     ['valkey', { queues: { a: {} } }, 'queues: is not a known setting'],
@@ -145,7 +145,7 @@ describe('settings', () => {
     ['valkey', { users: { app: { channel: ['*'] } } }, 'did you mean channels?'],
     ['zookeeper', { users: { app: { keys: ['*'] } } }, 'users.app.keys: is not a known setting'],
     ['valkey', { hosts: 2 }, /hosts must be .*got 2/],
-    ['valkey', {}, "got 8.1 for valkey:9.0.1: set version to '9.0'", { images: { valkey: 'valkey:9.0.1' } }],
+    ['valkey', {}, "got 9.1 for valkey:9.0.1: set version to '9.0'", { images: { valkey: 'valkey:9.0.1' } }],
     ['valkey', { memoryMiB: 9000 }, /shop-valkey-1 gives its services \d+ MiB of memory/],
   ])('of %s are rejected: %j', (product, keys, problem, top = {}) => {
     expect(() => prod(product, keys, top)).toThrow(problem);

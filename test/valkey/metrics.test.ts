@@ -59,7 +59,7 @@ describe('a JSON log', () => {
   });
 
   it('is rejected for Valkey 8.1, and beside another format', () => {
-    expect(() => made({ logFormat: 'json' })).toThrow(
+    expect(() => made({ ...JSON_LOG, version: ValkeyVersion.V8_1 })).toThrow(
       'logFormat json needs Valkey 9.0 or later, got version 8.1',
     );
     expect(() => made({ ...JSON_LOG, settings: { 'log-format': 'logfmt' } })).toThrow(

@@ -85,13 +85,13 @@ describe('a ZooKeeperEnsemble', () => {
 
   it('warns of an unknown series, of anonymous clients, and of addresses that the certificate is missing', () => {
     const { ensemble, warnings } = made({
-      version: ZooKeeperVersion.of('3.10.1'),
+      version: ZooKeeperVersion.of('3.11.1'),
       anonymousClients: true,
       tls: tlsFor('zookeeper.example.com', '172.29.0.11'),
     });
     ensemble.node.validate();
     expect(warnings()).toEqual([
-      expect.stringContaining('version 3.10.1 is newer'),
+      expect.stringContaining('version 3.11.1 is newer'),
       expect.stringContaining('anonymousClients is true'),
       expect.stringContaining('tls.certificate must name 172.29.0.12, 172.29.0.13'),
     ]);
@@ -103,7 +103,7 @@ describe('a ZooKeeperEnsemble', () => {
     const zones = ['h', 'i', 'j'].map((zone) => `cn-hangzhou-${zone}`);
     const platform = platformIn(scope, {
       network: new Network(scope, 'network', { cidr: '10.0.0.0/16', zones }),
-      images: Images.fromRegistry({ zookeeper: 'registry.example.com/brokers/zookeeper:3.9' }),
+      images: Images.fromRegistry({ zookeeper: 'registry.example.com/brokers/zookeeper:3.10' }),
       machines: { zookeeper: { instanceType: 'ecs.g8i.large', dataDisk: { sizeGiB: 40 } } },
     });
     new ZooKeeperEnsemble(scope, 'zookeeper', { platform });

@@ -1,4 +1,4 @@
-import { Peer } from '../../lib';
+import { Peer, ZooKeeperVersion } from '../../lib';
 import { made } from './ensemble-fixture';
 
 const SCRAPER = Peer.ipv4('172.29.0.9');
@@ -21,6 +21,29 @@ describe('a watched ensemble', () => {
       'httpPort=7000',
       'maxQueueSize=5',
     ]);
+  });
+
+  it.each([
+    [ZooKeeperVersion.V3_9, ['commit_count', 'connection_rejected', 'jvm_memory_pool_bytes_used'], true],
+    [
+      ZooKeeperVersion.V3_10,
+      ['commit_count_total', 'connection_rejected_total', 'jvm_memory_pool_used_bytes'],
+      false,
+    ],
+  ])('reads the metrics of %s by their names, and keeps them', (version, names, hasQueue) => {
+    const { ensemble, file } = made({ version });
+    const metrics = ensemble.exposeMetrics(SCRAPER)[0]?.metrics();
+    const read = new Set<string>();
+    const series = (name: string): string => {
+      read.add(name);
+      return name;
+    };
+    metrics?.alerts(series);
+    metrics?.panels(series);
+    expect([...read]).toEqual(expect.arrayContaining(names));
+    const kept = new RegExp(`^(?:${metrics?.endpoints[0]?.keep?.join('|')})$`);
+    expect([...read].filter((name) => !kept.test(name))).toEqual(['up']);
+    expect(file('zoo.cfg').includes('metricsProvider.maxQueueSize=10000')).toBe(hasQueue);
   });
 
   it('rejects another port', () => {

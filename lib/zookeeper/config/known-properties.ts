@@ -2,8 +2,8 @@ import { GivenProperty } from '../../core/config/given-properties';
 import { nearest } from '../../core/model/text/nearest';
 
 /**
- * Names that a server of ZooKeeper 3.9.7 takes from `zoo.cfg`: those of `QuorumPeerConfig.parseProperties`,
- * and the system properties that it reads after `zookeeper.`. The entry point passes `jute.maxbuffer` on.
+ * Names that ZooKeeper 3.9.7 and 3.10.0 take from `zoo.cfg`: those of `QuorumPeerConfig.parseProperties`,
+ * and the system properties that they read after `zookeeper.`. The entry point passes `jute.maxbuffer` on.
  */
 const NAMES = `
   4lw.commands.whitelist DigestAuthenticationProvider.digestAlg DigestAuthenticationProvider.enabled
@@ -59,5 +59,5 @@ export function unknownNameWarnings(given: readonly GivenProperty[]): readonly s
     const meant = nearest(name.replace(/^zookeeper\./, ''), NAMES);
     return meant === undefined ? name : `${name} (did you mean ${meant}?)`;
   });
-  return [`ZooKeeper 3.9 ignores these properties, so correct or remove them: ${listed.join(', ')}`];
+  return [`ZooKeeper ignores these properties, so correct or remove them: ${listed.join(', ')}`];
 }

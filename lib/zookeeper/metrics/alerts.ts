@@ -1,22 +1,20 @@
 import { AlertRule, Series } from '../../core/model/product/metrics';
 import { defineMeasurement } from '../../core/model/product/promql';
 import { selectCurrent } from '../../core/watching/current-series';
-import { heapAlert, HeapMetrics } from '../../core/watching/java-heap-metrics';
+import { heapAlert } from '../../core/watching/java-heap-metrics';
 import { OUTAGE } from '../../core/watching/outages';
-
-export const HEAP: HeapMetrics = {
-  usedByPool: 'jvm_memory_pool_bytes_used',
-  limitByArea: 'jvm_memory_bytes_max',
-};
+import { MetricNames } from './names';
 
 /** Lists the alerts of an ensemble of so many `members`. */
-export function zooKeeperAlerts(series: Series, members: number): readonly AlertRule[] {
+export function zooKeeperAlerts(series: Series, names: MetricNames, members: number): readonly AlertRule[] {
+  const counter = (name: string): string => series(name + names.counterSuffix);
   // Only a leader has this metric.
   const followers = selectCurrent(series, series('synced_followers'));
-  const commits = series('commit_count');
-  const isStuck = `${series('proposal_count')} > ${commits} and changes(${commits}[30s]) == 0 and ${followers}`;
+  const commits = counter('commit_count');
+  const proposals = counter('proposal_count');
+  const isStuck = `${proposals} > ${commits} and changes(${commits}[30s]) == 0 and ${followers}`;
   const measuredBy = defineMeasurement(followers);
-  const rejected = series('connection_rejected');
+  const rejected = counter('connection_rejected');
   return [
     {
       ...OUTAGE,
@@ -60,6 +58,6 @@ export function zooKeeperAlerts(series: Series, members: number): readonly Alert
       },
       next: 'logs {host}',
     },
-    heapAlert(series, HEAP),
+    heapAlert(series, names.heap),
   ];
 }

@@ -1,9 +1,9 @@
 import { Panel, Series } from '../../core/model/product/metrics';
 import { heapPanel } from '../../core/watching/java-heap-metrics';
-import { HEAP } from './alerts';
+import { MetricNames } from './names';
 
 /** Lists the dashboard panels of an ensemble. */
-export function zooKeeperPanels(series: Series): readonly Panel[] {
+export function zooKeeperPanels(series: Series, names: MetricNames): readonly Panel[] {
   const rate = (metric: string): string => `rate(${series(metric)}[1m])`;
   const byHost = (title: string, unit: Panel['unit'], expression: string): Panel => ({
     title,
@@ -36,6 +36,6 @@ export function zooKeeperPanels(series: Series): readonly Panel[] {
       ],
     },
     byHost('Size of the znodes', 'bytes', series('approximate_data_size')),
-    heapPanel(series, HEAP),
+    heapPanel(series, names.heap),
   ];
 }

@@ -7,6 +7,8 @@ import { tcpPort } from '../../core/model/network/ports';
 import { MetricsEndpoint } from '../../core/model/product/metrics';
 import { METRICS_PORT } from '../ports';
 import { ZOOKEEPER } from '../product';
+import { ZooKeeperVersion } from '../version';
+import { hasCurrentProvider } from './names';
 
 const ARCHIVE = '/opt/zookeeper/lib/zookeeper-prometheus-metrics-*.jar';
 const PROVIDER = {
@@ -14,15 +16,16 @@ const PROVIDER = {
   'metricsProvider.httpPort': METRICS_PORT,
   'metricsProvider.exportJvmInfo': true,
 };
-/** A busy member queues a million samples by default, in the heap that its znodes need. */
-const DEFAULTS = { 'metricsProvider.maxQueueSize': 10_000 };
+/** A busy member of 3.9 queues a million samples by default, in the heap that its znodes need. */
+const QUEUE_LIMIT = { 'metricsProvider.maxQueueSize': 10_000 };
 const FIXES = Object.fromEntries(Object.keys(PROVIDER).map((name) => [name, 'leave it out, watch sets it']));
 /** The provider has a thousand series, and gives their names no prefix. */
 const KEPT = [
-  'jvm_(info|memory_.*|gc_.*)',
-  '(commit|proposal|znode|ephemerals|watch)_count',
+  'jvm_(info|runtime_info|memory_.*|gc_.*)',
+  '(commit_count|proposal_count|connection_rejected)(_total)?',
+  '(znode|ephemerals|watch)_count',
   '(readlatency|updatelatency|fsynctime)_(count|sum)',
-  'approximate_data_size|connection_rejected|num_alive_connections|outstanding_requests|synced_followers',
+  'approximate_data_size|num_alive_connections|outstanding_requests|synced_followers',
 ];
 
 /**
@@ -31,9 +34,14 @@ const KEPT = [
  * The provider then also answers `mntr`, with its own names for latencies.
  * @throws ValidationError for a given property that contradicts them
  */
-export function renderProviderLines(subject: ErrorSubject, given: readonly GivenProperty[]): string {
+export function renderProviderLines(
+  subject: ErrorSubject,
+  version: ZooKeeperVersion,
+  given: readonly GivenProperty[],
+): string {
   additionsTo(subject, PROVIDER, given, FIXES);
-  const missing = Object.entries({ ...PROVIDER, ...DEFAULTS }).filter(([name]) =>
+  const defaults = hasCurrentProvider(version) ? {} : QUEUE_LIMIT;
+  const missing = Object.entries({ ...PROVIDER, ...defaults }).filter(([name]) =>
     given.every((each) => each.name !== name),
   );
   return renderProperties(subject, Object.fromEntries(missing));

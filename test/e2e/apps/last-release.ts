@@ -30,6 +30,7 @@ const PRODUCTS = {
   valkey: (stack, common) => {
     new brokers.ValkeyReplication(stack, 'valkey', {
       ...common,
+      version: brokers.ValkeyVersion.V8_1,
       memoryMiB: 128,
       downAfterMilliseconds: 10_000,
     });

@@ -9,6 +9,8 @@ export interface SavedSettings extends Place {
   /** The cluster's name without the prefix. */
   readonly name: string;
   readonly hosts: number;
+  /** @default the default series */
+  readonly series?: string;
   /** A folder, or the URL of an S3 service with the bucket `backups`. @default there is no `Backup` */
   readonly target?: string;
   /** The CA of that service, in PEM format. */
@@ -47,7 +49,10 @@ export function declare(app: App, settings: SavedSettings): void {
     removalPolicy: 'delete',
   });
   const props = { platform, name: `${prefix}-${name}`, hosts, downAfterMilliseconds: 5000 };
-  const cluster = new brokers.ValkeyReplication(stack, 'it', props);
+  const cluster = new brokers.ValkeyReplication(stack, 'it', {
+    ...props,
+    ...(settings.series !== undefined && { version: brokers.ValkeyVersion.of(settings.series) }),
+  });
   const user = cluster.addUser('app');
   if (target !== undefined) {
     const to = targetOf(stack, target, settings.authority);

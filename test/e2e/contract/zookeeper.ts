@@ -1,4 +1,5 @@
 import assert from 'node:assert';
+import { ZooKeeperVersion } from '../../../lib';
 import { FrugalZooKeeper } from '../apps/frugal-java';
 import { roundTrip, zooKeeperClient } from '../traffic/zookeeper';
 import { PATIENT } from '../zookeeper/deployed-ensemble';
@@ -16,9 +17,10 @@ async function findFollower({ servers: [first] }: Deployed): Promise<number> {
 }
 
 export const ROW: Row = {
-  declare: (stack, { common, users, value, props }) => {
+  declare: (stack, { common, users, value, series, props }) => {
     const product = new FrugalZooKeeper(stack, 'zookeeper', {
       ...common,
+      ...(series !== undefined && { version: ZooKeeperVersion.of(series) }),
       memoryMiB: 256,
       settings: { ...PATIENT, maxClientCnxns: value },
       ...props,
@@ -28,6 +30,7 @@ export const ROW: Row = {
     return { product, endpoint: product.connectString };
   },
   servers: ['1', '2', '3'],
+  newImageOn: /-it-\d$/,
   values: [66, 77],
   valuesOf: ({ servers }) =>
     Promise.all(

@@ -57,8 +57,7 @@ async function sentinelsTell(field: string): Promise<unknown[]> {
 
 describeLifeCycle(
   'valkey',
-  // Use 9.1, because the default series has no JSON logs. The life cycle on servers covers the default
-  // series.
+  // The default of the previous release, which the soak tests deploy first, has no JSON logs.
   () => dockerSite('valkey', `${NETWORK}.0/24`, '9.1'),
   (given) => {
     life = given;

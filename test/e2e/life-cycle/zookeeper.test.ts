@@ -16,6 +16,8 @@ import { kill, monitoringSteps } from './monitoring';
 import { recoveryStep } from './recovery';
 import { declareProtectionSteps } from './zookeeper-protection';
 
+/** The previous release has only 3.9. */
+const SERIES = IS_SOAK ? '3.9' : '3.10';
 let life: LifeCycle;
 let kazoo: Kazoo;
 
@@ -27,14 +29,16 @@ async function expectVoters(count: number): Promise<void> {
   for (let id = 1; id <= count; id++) {
     const role = await must('docker', 'exec', member(id), '/opt/brokers/bin/zookeeper-node', 'describe');
     expect(role).toMatch(
-      new RegExp(`^ZooKeeper 3\\.9\\.\\d+, server ${id}, (leader|follower), ${count} voters`),
+      new RegExp(
+        `^ZooKeeper ${RegExp.escape(SERIES)}\\.\\d+, server ${id}, (leader|follower), ${count} voters`,
+      ),
     );
   }
 }
 
 describeLifeCycle(
   'zookeeper',
-  () => dockerSite('zookeeper', IS_SOAK ? '172.31.36.0/24' : '172.31.112.0/24'),
+  () => dockerSite('zookeeper', IS_SOAK ? '172.31.36.0/24' : '172.31.112.0/24', SERIES),
   (given) => {
     life = given;
 

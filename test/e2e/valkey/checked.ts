@@ -56,7 +56,7 @@ export class CheckedValkey {
     const { primary_address, primary_name, app_name: username, app_password: password } = this.access;
     const pair: Site = { endpoints: [primary_address], username, password };
     return {
-      programs: ['Valkey 8.1.1'],
+      programs: ['Valkey 9.1'],
       clients: new ValkeyClients(primary_name, confirmation),
       publishers: [
         { group: PAIR_CLIENTS, count: PUBLISHERS - 1, routingKey: KEYS, site: pair },

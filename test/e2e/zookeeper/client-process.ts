@@ -2,7 +2,7 @@ import { omitUndefined } from '../../../lib/core/model/options/options';
 import { JavaProcess } from '../support/java-process';
 
 /** The client image, which the setup builds for tests. */
-const CLIENT_IMAGE = 'cdktf-brokers-test/zookeeper-client:3.9';
+const CLIENT_IMAGE = 'cdktf-brokers-test/zookeeper-client:3.10';
 
 /** The credentials of a client, and how it reaches the ensemble. */
 export interface ZooKeeperLogin {

@@ -3,9 +3,13 @@ import { RuleCases } from './rule-cases';
 
 const of = (metric: string, host = 1, more = ''): string =>
   `${metric}{host="zookeeper-${host}",service="zookeeper"${more}}`;
-const [FOLLOWERS, PROPOSALS, COMMITS] = [of('synced_followers'), of('proposal_count'), of('commit_count')];
+const [FOLLOWERS, PROPOSALS, COMMITS] = [
+  of('synced_followers'),
+  of('proposal_count_total'),
+  of('commit_count_total'),
+];
 const WAITING = of('outstanding_requests', 2);
-const OLD = of('jvm_memory_pool_bytes_used', 1, ',pool="G1 Old Gen"');
+const OLD = of('jvm_memory_pool_used_bytes', 1, ',pool="G1 Old Gen"');
 const LED = { [of('up', 1)]: 1, [of('up', 2)]: 1, [FOLLOWERS]: 2 };
 const STUCK = { [FOLLOWERS]: 4, [WAITING]: 7, [PROPOSALS]: 105, [COMMITS]: 100 };
 
@@ -31,11 +35,11 @@ export const CASES: RuleCases = {
       { healthy: { ...STUCK, [FOLLOWERS]: '4x0 stale' }, faulty: STUCK },
     ],
     ConnectionsRejected: {
-      healthy: { [of('connection_rejected')]: 0 },
-      faulty: { [of('connection_rejected')]: '0+1x120' },
+      healthy: { [of('connection_rejected_total')]: 0 },
+      faulty: { [of('connection_rejected_total')]: '0+1x120' },
     },
     HeapLow: {
-      healthy: { [of('jvm_memory_bytes_max', 1, ',area="heap"')]: 1000, [OLD]: 790 },
+      healthy: { [of('jvm_memory_max_bytes', 1, ',area="heap"')]: 1000, [OLD]: 790 },
       faulty: { [OLD]: 820 },
     },
   },

@@ -50,8 +50,8 @@ it.each([
   [brokers.RabbitMqCluster, 'rabbit-4.2.9', "RabbitMqVersion.of('4.2')"],
   [brokers.KafkaCluster, '/opt/kafka/lib/kafka-clients-4.3.2.jar', "KafkaVersion.of('4.3')"],
   [brokers.RocketMqCluster, '/opt/rocketmq/lib/rocketmq-broker-5.6.0.jar', "RocketMqVersion.of('5.6')"],
-  [brokers.ZooKeeperEnsemble, '/opt/zookeeper/lib/zookeeper-3.10.0.jar', "ZooKeeperVersion.of('3.10')"],
-  [brokers.ValkeyReplication, 'Valkey server v=9.1.4 sha=00000000:0', "ValkeyVersion.of('9.1')"],
+  [brokers.ZooKeeperEnsemble, '/opt/zookeeper/lib/zookeeper-3.9.7.jar', "ZooKeeperVersion.of('3.9')"],
+  [brokers.ValkeyReplication, 'Valkey server v=8.1.1 sha=00000000:0', "ValkeyVersion.of('8.1')"],
 ])('a default version of product %# does not replace %s', async (Cluster, answer, line) => {
   for (const state of ['running', 'exited'] as const) {
     const create: Create = (stack, platform) => new Cluster(stack, 'mq', { platform });
@@ -62,7 +62,7 @@ it.each([
 });
 
 it.each<[string, Create, string | undefined]>([
-  ['another release of the default series', valkey, 'Valkey server v=8.1.1'],
+  ['another release of the default series', valkey, 'Valkey server v=9.1.0'],
   ['an image of Redis', valkey, 'sh: 1: valkey-server: not found'],
   ['a missing image', valkey, undefined],
   [

@@ -138,7 +138,7 @@ describe('the summary of a plan', () => {
     const more: Program['more'] = (cluster, platform) =>
       new brokers.ZooKeeperEnsemble(TerraformStack.of(cluster), 'locks', { platform });
     expect(summariseChange(declareStack(docker, 'valkey'), declareStack(docker, 'valkey', { more }))).toEqual(
-      ['~ changes', '+ locks = (known after apply)', '~ will run', '+ locks = 3 hosts, ZooKeeper 3.9'],
+      ['~ changes', '+ locks = (known after apply)', '~ will run', '+ locks = 3 hosts, ZooKeeper 3.10'],
     );
   });
 

@@ -1,5 +1,5 @@
 # ZooKeeper's own client, compiled in the image of ZooKeeper, which has the library. Its Java comes without a compiler.
-ARG BASE=cdktf-brokers/zookeeper:3.9
+ARG BASE=cdktf-brokers/zookeeper:3.10
 FROM ${BASE}
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends libeclipse-jdt-core-compiler-batch-java \
