@@ -117,7 +117,7 @@ function part(small: readonly Cost[], large: readonly Cost[], restic: string): P
       'The time includes pruning the previous backup. A writer meanwhile sets one key every 10 ms, and waits for one replica.',
       'The memory is the peak of restic or its script.',
     ],
-    programs: ['Valkey 8.1', restic.split(' ').slice(0, 2).join(' ')],
+    programs: ['Valkey 9.1', restic.split(' ').slice(0, 2).join(' ')],
     measurements: [
       { what: 'backup of 100 MB', unit: 's', values: all(small, 'seconds') },
       { what: 'backup of 1 GB', unit: 's', values: all(large, 'seconds') },

@@ -12,6 +12,9 @@ export interface RunOptions {
   readonly cwd?: string;
   /** @default the environment of this process */
   readonly env?: NodeJS.ProcessEnv;
+  /** The user and group to run as. @default those of this process */
+  readonly uid?: number;
+  readonly gid?: number;
   /** Standard input. @default none */
   readonly input?: string;
   /** Where both outputs go: a file descriptor, or those of this process. @default they are captured */
@@ -47,10 +50,12 @@ export async function runProgram(
   args: readonly string[],
   options: RunOptions = {},
 ): Promise<RunResult> {
-  const { cwd, env, input, sink = 'pipe', onLine, detached = false, signal } = options;
+  const { cwd, env, uid, gid, input, sink = 'pipe', onLine, detached = false, signal } = options;
   const child = spawn(program, args, {
     cwd,
     env,
+    uid,
+    gid,
     detached,
     stdio: [input === undefined ? 'ignore' : 'pipe', sink, sink],
   });
