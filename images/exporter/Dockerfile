@@ -23,7 +23,7 @@ COPY --from=redis-exporter /etc/nsswitch.conf /redis_exporte[r] /programs/
 RUN set -e; \
     [ -e /programs/node_exporter ] || sh /recipe/compile.sh github.com/prometheus/node_exporter@v1.13.1 \
         github.com/prometheus/common/version.Version= .; \
-    [ -e /programs/redis_exporter ] || sh /recipe/compile.sh github.com/oliver006/redis_exporter@v1.102.0 \
+    [ -e /programs/redis_exporter ] || sh /recipe/compile.sh github.com/oliver006/redis_exporter@v1.100.0 \
         main.BuildVersion=v .; \
     rm -rf /tmp/go
 
