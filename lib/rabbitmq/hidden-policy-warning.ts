@@ -8,14 +8,13 @@ import { DefinitionsBuilder } from './declarations/definitions-builder';
 import { listExampleNames } from './declarations/example-names';
 import { findHiddenKeys, formatKeys, hasFeature, HiddenKeys } from './declarations/hidden-keys';
 import { isReadable } from './declarations/pattern';
-import { Policies } from './declarations/policy-index';
+import { Policies, PolicySubject } from './declarations/policy-index';
 import { policyTargets } from './declarations/policy-keys';
 import {
   declaredExchange,
   declaredQueue,
   isUnsupported,
   listPolicySubjects,
-  PolicySubject,
 } from './declarations/policy-match';
 import { RabbitMqVersion } from './versions/version';
 

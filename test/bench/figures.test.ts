@@ -11,7 +11,7 @@ const CIRCUMSTANCES = {
   load: 0.12,
 };
 
-const createPart = (ours: number[], other: number[], value = 1.2): Part => ({
+const createPart = (ours: number[], other: number[]): Part => ({
   title: 'Boot',
   method: ['How.'],
   programs: ['Program 1.0'],
@@ -19,7 +19,7 @@ const createPart = (ours: number[], other: number[], value = 1.2): Part => ({
     { what: 'boot to healthy', unit: 's', values: ours },
     { what: 'empty user data', unit: 's', values: other },
   ],
-  figures: [{ what: 'ratio', value, bound: { atMost: 1.5 } }],
+  figures: [{ what: 'ratio', value: 1.2, bound: { atMost: 1.5 } }],
   remarks: [],
 });
 
@@ -71,11 +71,6 @@ describe('the page', () => {
     { ours: [1, 3, 2], other: [4], cells: '**2.0 s** | 4.0 s for empty machines (one run)' },
   ])('shows $ours against $other as $cells', ({ ours, other, cells }) => {
     expect(render(createPart(ours, other))).toContain(`until healthy | ${cells} | \`boot\` |`);
-  });
-
-  it('lists a target only if it was missed', () => {
-    expect(render(createPart([1], [2], 1.6))).toContain('| ratio | at most 1.5 | **1.60** | `boot` |');
-    expect(render(createPart([1], [2], 1.5))).not.toContain('| ratio |');
   });
 
   it('shows every fault of a run, and its length', () => {

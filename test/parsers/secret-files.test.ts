@@ -52,5 +52,5 @@ it.each([
   ['several lines with a line end', 'one\ntwo\n'],
   ['200 kB', 'a'.repeat(200_000)],
 ])('refuses a password with %s', (_, content) => {
-  expect(apply(content).errors).toContain('Secret shop must not be empty, contain a carriage return');
+  expect(apply(content).errors).toContain('at most 100 kB, and must not be empty, contain a carriage return');
 });

@@ -100,7 +100,7 @@ describe('a synthesis', () => {
       told(() => {
         synthesise(variables, rejected);
       }),
-    ).toBe('mq: nodes must be odd, got 4: use 5');
+    ).toMatch(/^mq: nodes must be odd, got 4: use 5\n +at .*synthesis\.test\.ts/);
     const invalid = (): App => {
       const app = appWith(() => '')();
       app.node.findChild('stack').node.addValidation({ validate: () => ['nodes must be odd', 'and few'] });

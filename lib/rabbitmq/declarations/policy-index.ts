@@ -4,7 +4,18 @@ import { isUnresolved } from '../../core/model/options/unresolved';
 import { exactTexts, requiredTexts } from '../../core/model/text/regular-expression';
 import { PolicyDefinition } from '../config/definitions';
 import { matcherOf } from './pattern';
-import type { PolicySubject } from './policy-match';
+import { QueueType } from './vhost';
+
+/** An exchange or a queue that is declared. */
+export interface PolicySubject {
+  readonly kind: 'exchange' | 'queue';
+  readonly vhost: string;
+  readonly name: string;
+  /** Scopes of policies that can match it. */
+  readonly scopes: readonly string[];
+  /** Type of a queue; exchanges have none. */
+  readonly type?: QueueType;
+}
 
 /** A policy with its position among all policies. */
 interface Candidate {

@@ -4,20 +4,9 @@ import { patternWithout, wronglyMirrored } from '../mirroring';
 import { RabbitMqVersion } from '../versions/version';
 import { Declarations } from './declarations';
 import { findHiddenKeys, formatKeys } from './hidden-keys';
-import { Policies } from './policy-index';
+import { Policies, PolicySubject } from './policy-index';
 import { policyTargets } from './policy-keys';
 import { QueueType } from './vhost';
-
-/** An exchange or a queue that is declared. */
-export interface PolicySubject {
-  readonly kind: 'exchange' | 'queue';
-  readonly vhost: string;
-  readonly name: string;
-  /** Scopes of policies that can match it. */
-  readonly scopes: readonly string[];
-  /** Type of a queue; exchanges have none. */
-  readonly type?: QueueType;
-}
 
 const MIRRORING_KEYS = [
   'ha-mode',

@@ -1,8 +1,8 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { isUnresolved } from '../../core/model/options/unresolved';
 import { PolicyDefinition } from '../config/definitions';
-import { Policies } from '../declarations/policy-index';
-import { PolicySubject, declaredExchange, listPolicySubjects } from '../declarations/policy-match';
+import { Policies, PolicySubject } from '../declarations/policy-index';
+import { declaredExchange, listPolicySubjects } from '../declarations/policy-match';
 import { Upstream, UpstreamSet, upstreamsOf } from './federation';
 import { ILinkedCluster } from './link-endpoint';
 import { assertComesOnce, Source } from './link-graph';

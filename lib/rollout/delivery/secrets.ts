@@ -71,7 +71,7 @@ export class SecretConditions extends TerraformElement {
     const precondition = locals.flatMap(({ local, secrets }) =>
       secrets.map(({ name, form = PASSWORD_FORM }, index) => ({
         condition: `\${local.${local}[${index}]}`,
-        error_message: `Secret ${name} ${form.rule}, and must not exceed ${LIMITS.secretBytes / 1000} kB: give it another value.`,
+        error_message: `Secret ${name} must have at most ${LIMITS.secretBytes / 1000} kB, and ${form.rule}: give it another value.`,
       })),
     );
     return {

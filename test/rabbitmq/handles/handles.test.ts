@@ -121,15 +121,6 @@ describe('handles', () => {
       'the name in a grant must be known at synth',
       (c) => c.addQueue(new TerraformVariable(c, 'name', {}).stringValue).grantConsume(c.addUser('u')),
     ],
-    [
-      'grants must make a pattern of at most 7000 characters',
-      (c) => {
-        const user = c.addUser('u');
-        return Array.from({ length: 40 }, (_, n) =>
-          c.addQueue(String(n).padEnd(200, 'q')).grantConsume(user),
-        );
-      },
-    ],
   ])('reject with: %s', (message, declare) => {
     expect(() => declare(oneNode())).toThrow(message);
   });

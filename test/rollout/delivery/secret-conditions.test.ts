@@ -58,6 +58,8 @@ function rejected(form: SecretForm | undefined, values: Readonly<Record<string, 
   }
 }
 
+const SIZE = 'must have at most 100 kB, and';
+
 function namesIn(message: string): readonly string[] {
   return [...message.matchAll(/Secret (\S+) must/g)].map(([, name = '']) => name).sort();
 }
@@ -92,12 +94,12 @@ describe('the secrets of a stack', () => {
     });
     const after = 'give it another value.';
     expect(checked).toEqual([
-      `terraform_data.docker/rabbitmq/first-deploy: Secret erlang-cookie ${COOKIE_FORM.rule}: ${after}`,
-      `terraform_data.docker/rabbitmq/first-deploy: Secret administrator-password ${PASSWORD_FORM.rule}: ${after}`,
-      `terraform_data.docker/rabbitmq/first-deploy: Secret user-shop ${PASSWORD_FORM.rule}: ${after}`,
-      `terraform_data.docker/proxy/first-deploy: Secret statistics-password ${PASSWORD_FORM.rule}: ${after}`,
-      `terraform_data.docker/mq/first-deploy: Secret inner-password ${INNER_PASSWORD_FORM.rule}: ${after}`,
-      `terraform_data.docker/mq/first-deploy: Secret proxy-tls-key ${PRIVATE_KEY_FORM.rule}: ${after}`,
+      `terraform_data.docker/rabbitmq/first-deploy: Secret erlang-cookie ${SIZE} ${COOKIE_FORM.rule}: ${after}`,
+      `terraform_data.docker/rabbitmq/first-deploy: Secret administrator-password ${SIZE} ${PASSWORD_FORM.rule}: ${after}`,
+      `terraform_data.docker/rabbitmq/first-deploy: Secret user-shop ${SIZE} ${PASSWORD_FORM.rule}: ${after}`,
+      `terraform_data.docker/proxy/first-deploy: Secret statistics-password ${SIZE} ${PASSWORD_FORM.rule}: ${after}`,
+      `terraform_data.docker/mq/first-deploy: Secret inner-password ${SIZE} ${INNER_PASSWORD_FORM.rule}: ${after}`,
+      `terraform_data.docker/mq/first-deploy: Secret proxy-tls-key ${SIZE} ${PRIVATE_KEY_FORM.rule}: ${after}`,
     ]);
   });
 
@@ -109,7 +111,7 @@ describe('the secrets of a stack', () => {
       new RabbitMqCluster(stack, 'rabbitmq', { platform, hosts: 3, version, innerPassword: erlangCookie });
     });
     expect(checked).toEqual([
-      `terraform_data.ecs/rabbitmq/${rollOut ? 'roll-out/first-deploy' : 'members'}: Secret erlang-cookie ${COOKIE_FORM.rule}: give it another value.`,
+      `terraform_data.ecs/rabbitmq/${rollOut ? 'roll-out/first-deploy' : 'members'}: Secret erlang-cookie ${SIZE} ${COOKIE_FORM.rule}: give it another value.`,
     ]);
   });
 });
@@ -120,7 +122,7 @@ describe('values of secrets in a plan', () => {
       'passwords',
       undefined,
       { text: 'ключ "a"\\b ${x} %{y}', inside: 'a\nb\t', spaces: ' a ', long: 'x'.repeat(3000) },
-      { empty: '', blank: '  ', newline: 'hunter2\n', newlines: 'hunter2 \n\n' },
+      { empty: '', blank: '  ', newline: 'hunter2\n', newlines: 'hunter2 \n\n', crlf: 'hunter2\r' },
     ],
     [
       'Erlang cookies',
