@@ -151,7 +151,7 @@ describe('environments', () => {
     [
       'prod.yaml',
       'zoneSpread: 3\nzoneSpread: 2\n',
-      /prod\.yaml: .*\n  line 2: the map has the key zoneSpread twice/,
+      /prod\.yaml: .*\n {2}line 2: the map has the key zoneSpread twice/,
     ],
     ['prod.yaml', 'clients: [*office]\n', /prod\.yaml: cannot be read as YAML: line 1, .* has no anchor/],
     ['prod.yaml', '- a\n', /prod\.yaml: these settings cannot be used:/],

@@ -40,15 +40,15 @@ describe.each<[string, (path: string) => unknown]>([
     await expect(read(save(bytes))).rejects.toThrow(/file\.json: .*must be text in UTF-8.*save it as UTF-8/);
   });
 
-  it('may begin with a byte order mark', async () => {
-    await expect(read(save(`\ufeff${TEXT}`))).resolves.toBeDefined();
-  });
-
   it('of 3 GB is refused by its size', async () => {
     const path = save('');
     truncateSync(path, 3e9);
     await expect(read(path)).rejects.toThrow(/must have at most \d+ bytes, got 3000000000/);
   });
+});
+
+it('drops a byte order mark', () => {
+  expect(readTextFile(save(`\ufeff${TEXT}`))).toBe(TEXT);
 });
 
 it('has every limit in the manual', () => {

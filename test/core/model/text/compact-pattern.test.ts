@@ -14,7 +14,11 @@ it.each([
 });
 
 it('matches exactly its names, as text and as bytes', async () => {
-  const name = fc.string({ unit: fc.constantFrom(...'0129:AZ_abc.-]|^单😀'), minLength: 1, maxLength: 3 });
+  const name = fc.string({
+    unit: fc.constantFrom(...Array.from('0129:AZ_abc.-]|^单😀')),
+    minLength: 1,
+    maxLength: 3,
+  });
   const asBytes = (text: string): string => Buffer.from(text).toString('latin1');
   await fc.assert(
     fc.property(
