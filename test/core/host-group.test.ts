@@ -1,5 +1,7 @@
 import { App, Lazy, TerraformLocal, TerraformStack, Testing } from 'cdktf';
+import { Construct } from 'constructs';
 import { Connections, HostAlias, HostGroupProps, IPlatform, ValidationError } from '../../lib';
+import { recordCreation } from '../../lib/core/model/error-report';
 import { GroupSpec, HostGroup } from '../../lib/extend';
 
 /** Stores the spec function of a group, and has three addresses. */
@@ -81,6 +83,9 @@ describe('a group of hosts', () => {
       }
       return undefined;
     };
+    (function inAnotherApp() {
+      recordCreation(new Construct(new TerraformStack(Testing.app(), 'stack'), 'cache'));
+    })();
     const broken = traceOf((product, platform) => {
       product.wait(0);
       return platform.spec();
@@ -88,7 +93,7 @@ describe('a group of hosts', () => {
     expect(broken).toMatch(
       /^ValidationError: stack\/cache: seconds must be 1 or more\n +at .*host-group\.test/,
     );
-    expect(broken).not.toContain('node_modules/cdktf');
+    expect(broken).not.toMatch(/node_modules\/cdktf|inAnotherApp/);
     expect(traceOf((_, platform) => platform.reserveFloatingAddress())).toMatch(
       /has one[^]*node_modules\/cdktf/,
     );

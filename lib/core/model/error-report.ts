@@ -4,7 +4,11 @@ import { isMainThread } from 'node:worker_threads';
 
 /** A construct, as far as errors need it. */
 export interface ConstructLike {
-  readonly node: { readonly path: string; readonly scope?: ConstructLike | undefined };
+  readonly node: {
+    readonly path: string;
+    readonly root?: unknown;
+    readonly scope?: ConstructLike | undefined;
+  };
 }
 
 /** A call stack. V8 formats it only when `stack` is read. */
@@ -66,7 +70,7 @@ export function listProgramFrames(
   message: string,
   construct?: ConstructLike,
 ): readonly string[] {
-  const creation = isInSynth(trace) ? findCreation(message, findOwner(message) ?? construct) : undefined;
+  const creation = isInSynth(trace) ? findCreation(message, findSubject(message, construct)) : undefined;
   return String((creation ?? trace).stack)
     .replace(YAML_FRAME, '')
     .split('\n')
@@ -81,6 +85,13 @@ function isInSynth({ stack }: Trace): boolean {
 /** Finds the construct with whose path a subject or message begins. */
 function findOwner(text: string): ConstructLike | undefined {
   return constructs.get(text.split(': ', 1)[0] ?? '')?.deref();
+}
+
+/** Prefers the construct that `message` names, unless that belongs to another app than `construct`. */
+function findSubject(message: string, construct: ConstructLike | undefined): ConstructLike | undefined {
+  const named = findOwner(message);
+  if (named === undefined || construct === undefined) return named ?? construct;
+  return named.node.root === construct.node.root ? named : construct;
 }
 
 function findCreation(message: string, construct: ConstructLike | undefined): Trace | undefined {
