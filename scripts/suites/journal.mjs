@@ -14,6 +14,7 @@ import { DOCUMENTATION, READS_DOCUMENTATION } from './table.mjs';
  * @property {string} name
  * @property {number} passed
  * @property {number} failed
+ * @property {string[]} [reasons] why tests failed
  * @property {Record<string, number>} seconds by file
  */
 

@@ -1,5 +1,5 @@
 // @ts-check
-// Formats the summary of a run: the slowest files, the failed ones, the total time and the counts.
+// Formats the summary of a run: the slowest files, the failures, the total time and the counts.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { slowest, total } from '../setup/test-results.mjs';
 
@@ -35,11 +35,13 @@ export function summaryOf({ results, seconds }) {
     ...(files.length > 0 ? [{ name: 'end-to-end', ...total(files) }] : []),
   ];
   const slow = slowest(results);
-  const failed = files.filter((file) => file.failed > 0).map(({ name }) => `  ${name}`);
+  const failed = results
+    .filter((result) => result.failed > 0)
+    .flatMap(({ name, reasons = [] }) => [`  ${name}`, ...reasons.map((reason) => `    ${reason}`)]);
   const whole = Math.round(seconds);
   return [
     ...(slow.length > 0 ? ['', 'seconds  the slowest files', ...slow] : []),
-    ...(failed.length > 0 ? ['', 'failed files', ...failed] : []),
+    ...(failed.length > 0 ? ['', 'failures', ...failed] : []),
     '',
     ...kinds.map((kind) => `${kind.name.padEnd(14)}${numbers(kind)}`),
     `${'total time'.padEnd(14)}${Math.floor(whole / 60)} min ${whole % 60} s`,

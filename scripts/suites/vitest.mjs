@@ -59,7 +59,7 @@ export async function runFile({ path, suite, load, seconds, measured, variables 
  * @param {readonly string[]} args
  * @param {Environment} env
  * @param {number} timeoutSeconds
- * @returns {Promise<{ passed: number, failed: number }>}
+ * @returns {Promise<{ passed: number, failed: number, reasons: string[] }>}
  */
 async function vitest(title, args, env, timeoutSeconds) {
   const started = performance.now();
@@ -84,7 +84,7 @@ async function vitest(title, args, env, timeoutSeconds) {
   const { passed, failed, reasons } = countResults(textOf(report), code);
   say(`${title}: ${passed} passed, ${failed} failed (${secondsSince(started)})`);
   for (const reason of reasons) say(`  ${reason}`);
-  return { passed, failed };
+  return { passed, failed, reasons };
 }
 
 /** Returns a new file path in the run's temporary folder. */

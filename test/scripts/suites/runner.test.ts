@@ -23,7 +23,7 @@ describe('npm test -- --all', () => {
     const first = checkout.test('--all');
     expect(first.status).toBe(1);
     expect(first.stdout).toContain('builds rabbitmq');
-    expect(first.stdout).toContain(`failed files\n  ${KAFKA}\n`);
+    expect(first.stdout).toContain(`failures\n  ${KAFKA}\n    `);
     // Types, script types and lint count once each.
     const count = checkout.takeStarted().length + 3;
     expect(lastLine(first.stdout)).toBe(`${count - 1} passed, 1 failed`);
