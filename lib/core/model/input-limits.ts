@@ -8,6 +8,8 @@ export const LIMITS = {
   definitionsBytes: 50_000_000,
   /** Secrets travel in the environment, and Linux allows a variable 128 KiB. */
   secretBytes: 100_000,
+  /** The unpacked files of a community plugin. */
+  pluginBytes: 64 * 2 ** 20,
   /** Maps and lists within each other. */
   depth: 64,
   /** The lines that are added to one configuration file. */

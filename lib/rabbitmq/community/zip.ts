@@ -1,11 +1,10 @@
 /** Reads a ZIP archive as PKWARE's APPNOTE describes it, without ZIP64 and encryption. */
 import { crc32, inflateRawSync } from 'node:zlib';
+import { LIMITS } from '../../core/model/input-limits';
 
 const END_SIGNATURE = Buffer.from('PK\x05\x06', 'latin1');
 const ENTRY_SIGNATURE = 0x02_01_4b_50;
 const METHOD_STORED = 0;
-/** Keeps a crafted archive from filling the memory. */
-const MAX_CONTENT_MIB = 64;
 
 /** A file or folder in an archive. */
 export interface ZipEntry {
@@ -23,8 +22,8 @@ export function zipEntries(archive: Buffer): readonly ZipEntry[] {
     const entry = archive.subarray(next);
     if (entry.readUInt32LE(0) !== ENTRY_SIGNATURE) throw new Error('it is damaged');
     bytes += entry.readUInt32LE(24);
-    if (bytes > MAX_CONTENT_MIB * 1024 ** 2)
-      throw new Error(`it unpacks to more than ${MAX_CONTENT_MIB} MiB`);
+    if (bytes > LIMITS.pluginBytes)
+      throw new Error(`it unpacks to more than ${LIMITS.pluginBytes / 2 ** 20} MiB`);
     const pathEnd = 46 + entry.readUInt16LE(28);
     next += pathEnd + entry.readUInt16LE(30) + entry.readUInt16LE(32);
     const content = contentOf(archive, entry);

@@ -18,12 +18,13 @@ let context: { test?: () => boolean } | undefined;
 export function limitBacktracking(pattern: string, expression: RegExp): (name: string) => boolean {
   const estimateSteps = stepsOf(pattern);
   let left: number = LIMITS.backtrackingMilliseconds;
-  return (name) => {
+  return function test(name): boolean {
     if (estimateSteps(name.length) < HARMLESS_STEPS) return expression.test(name);
     const start = process.threadCpuUsage();
     const matches = runWithin(left, () => expression.test(name));
     left -= Math.max(0, process.threadCpuUsage(start).user / 1000 - ORDINARY_MILLISECONDS);
-    if (matches !== undefined && left > 0) return matches;
+    // The timeout counts elapsed time, so on a busy machine it can end a match that has hardly begun.
+    if (left > ORDINARY_MILLISECONDS) return matches ?? test(name);
     throw new ValidationError(
       `pattern ${JSON.stringify(pattern)}`,
       `must not backtrack, got no answer in time for the name ${JSON.stringify(name)}: a broker would give ` +

@@ -17,6 +17,13 @@ export interface DefinitionsBuilderOptions extends DeclarationChecks {
   readonly subject?: ErrorSubject;
 }
 
+/** The user that has full permissions in every declared vhost. */
+export interface AdministratorDefinition {
+  readonly name: string;
+  /** Name of the secret that holds the password on the nodes. */
+  readonly passwordSecretName: string;
+}
+
 /** Rules that only some brokers have. Each throws a `ValidationError` for a declaration that breaks it. */
 export interface DeclarationChecks {
   /** Checks a declared or imported queue. @default none */

@@ -2,6 +2,7 @@ import { ISecret } from '../../core/model/secrets/secret';
 import { ExchangeDefinition, PolicyDefinition, QueueDefinition } from '../config/definitions';
 import { RabbitMqPlugin } from '../service/plugins';
 import { RabbitMqVersion } from '../versions/version';
+import { Policies } from './policy-index';
 
 /** The brokers that a policy, exchange or queue is declared on. */
 export interface DeclarationHost {
@@ -23,6 +24,7 @@ export interface Declarations {
   exchangeList(): readonly ExchangeDefinition[];
   queueList(): readonly QueueDefinition[];
   policyList(): readonly PolicyDefinition[];
+  policyIndex(): Policies;
   /** Returns whether a policy names an upstream that came with a definitions file. */
   usesImportedUpstream?(policy: PolicyDefinition): boolean;
   /** Returns the password, or undefined if the user is not declared or only its hash is known. */

@@ -1,3 +1,4 @@
+import { cacheLastResult } from '../../core/model/cache-last-result';
 import { ValidationError } from '../../core/model/errors';
 import { REQUIRED_OBJECT } from '../../core/model/options/option-kinds';
 import { assertKind, omitUndefined } from '../../core/model/options/options';
@@ -17,7 +18,7 @@ import { DEFAULT_PLUGINS, RabbitMqPlugin, withRequired } from '../service/plugin
 import { RabbitMqVersion } from '../versions/version';
 import { assertBindable, bindingDefinition, bindingKey, BindingOptions } from './binding';
 import { BrokerExchanges } from './broker-exchanges';
-import { DefinitionsBuilderOptions } from './builder-options';
+import { AdministratorDefinition, DefinitionsBuilderOptions } from './builder-options';
 import { DeadLetters, withDeadLetters } from './dead-letters';
 import { DeclarationHost, Declarations } from './declarations';
 import { add, key, formatQuotedNames } from './declared-items';
@@ -28,6 +29,7 @@ import { Parameters } from './parameters';
 import { needsPcre, patternMatches } from './pattern';
 import { assertPatternLengths } from './pattern-lengths';
 import { policyDefinition, PolicyOptions } from './policy';
+import { Policies } from './policy-index';
 import { assertApplied, assertMirrorable } from './policy-match';
 import { queueDefinition, QueueOptions } from './queue';
 import { declaredAlarm, DeclaredAlarm } from './queue-alarm';
@@ -42,13 +44,6 @@ import {
   VhostOptions,
   withDefaultVhost,
 } from './vhost';
-
-/** The user that has full permissions in every declared vhost. */
-export interface AdministratorDefinition {
-  readonly name: string;
-  /** Name of the secret that holds the password on the nodes. */
-  readonly passwordSecretName: string;
-}
 
 /**
  * Collects vhosts, users, policies, exchanges, queues and bindings. Rejects declarations that a broker could
@@ -72,6 +67,8 @@ export class DefinitionsBuilder implements Declarations {
   public readonly imported = new Set<object>();
   /** The imported items that name an exchange that was also missing on the old brokers. */
   public readonly dangling = new Set<object>();
+  /** Indexes the policies. They are only ever added, so their number shows a change. */
+  private readonly indexPolicies = cacheLastResult<number, Policies>(() => new Policies(this.policyList()));
   /** The thresholds of queues. */
   public readonly alarms: DeclaredAlarm[] = [];
   private readonly vhosts = new Map<string, VhostDefinition>();
@@ -260,6 +257,10 @@ export class DefinitionsBuilder implements Declarations {
 
   public policyList(): readonly PolicyDefinition[] {
     return [...this.policies.values()];
+  }
+
+  public policyIndex(): Policies {
+    return this.indexPolicies(this.policies.size);
   }
 
   public bindingList(): readonly BindingDefinition[] {

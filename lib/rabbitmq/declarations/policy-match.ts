@@ -4,7 +4,7 @@ import { patternWithout, wronglyMirrored } from '../mirroring';
 import { RabbitMqVersion } from '../versions/version';
 import { Declarations } from './declarations';
 import { findHiddenKeys, formatKeys } from './hidden-keys';
-import { Policies, PolicySubject } from './policy-index';
+import { PolicySubject } from './policy-index';
 import { policyTargets } from './policy-keys';
 import { QueueType } from './vhost';
 
@@ -83,7 +83,7 @@ export function assertApplied(
   subjectOf: (policy: PolicyDefinition) => ErrorSubject,
   imported: ReadonlySet<object>,
 ): void {
-  const policies = new Policies(declarations.policyList());
+  const policies = declarations.policyIndex();
   for (const item of listPolicySubjects(declarations)) {
     policies.assertFewCandidates(item, subjectOf);
     const [first, second] = policies

@@ -12,18 +12,16 @@ export interface Federation {
   readonly cluster: ILinkedCluster;
   readonly upstreams: readonly Upstream[];
   readonly sets: readonly UpstreamSet[];
+  readonly policies: Policies;
 }
 
 /** Lists the exchanges in other clusters of this app from which an exchange fetches. */
 export function federatedSources(
-  { cluster, upstreams, sets }: Federation,
+  { cluster, upstreams, sets, policies }: Federation,
   vhost: string,
   name: string,
 ): readonly Source[] {
-  if (upstreams.length === 0) return [];
-  const [policy] = new Policies(cluster.declarations.policyList()).listMatchingPolicies(
-    declaredExchange({ vhost, name }),
-  );
+  const [policy] = policies.listMatchingPolicies(declaredExchange({ vhost, name }));
   if (policy === undefined) return [];
   return upstreamsOf(policy, upstreams, sets).flatMap(({ subject, endpoint, settings, names }) => {
     const { graph } = endpoint.brokers(cluster);
@@ -45,10 +43,9 @@ export function assertFetched(
   federation: Federation,
   subjectOf: (policy: PolicyDefinition) => ErrorSubject,
 ): void {
-  const { cluster, upstreams, sets } = federation;
+  const { cluster, upstreams, sets, policies } = federation;
   const { declarations } = cluster;
   for (const upstream of upstreams) assertNamesUsed(upstream, federation);
-  const policies = new Policies(declarations.policyList());
   for (const item of listPolicySubjects(declarations)) {
     const [policy] = policies.listMatchingPolicies(item);
     if (policy === undefined) continue;

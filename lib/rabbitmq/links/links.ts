@@ -207,7 +207,8 @@ export class ClusterLinks implements LinkGraph {
 
   private federation(): Federation {
     const { cluster } = this;
-    return { cluster, upstreams: [...this.upstreams.values()], sets: [...this.sets.values()] };
+    const policies = cluster.declarations.policyIndex();
+    return { cluster, upstreams: [...this.upstreams.values()], sets: [...this.sets.values()], policies };
   }
 
   private connections(): readonly Connection[] {

@@ -72,7 +72,7 @@ class DeadLetterRoutes {
   private readonly types: ReadonlyMap<string, string>;
 
   public constructor(private readonly definitions: DefinitionsBuilder) {
-    this.policies = new Policies(definitions.policyList());
+    this.policies = definitions.policyIndex();
     this.types = new Map(definitions.exchangeList().map(({ vhost, name, type }) => [key(vhost, name), type]));
     for (const binding of definitions.bindingList()) {
       const source = key(binding.vhost, binding.source);

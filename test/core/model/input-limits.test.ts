@@ -53,7 +53,7 @@ it('drops a byte order mark', () => {
 
 it('has every limit in the manual', () => {
   const page = readFileSync(join(__dirname, '../../../docs/limits.md'), 'utf8');
-  const UNITS: Readonly<Record<string, number>> = { kB: 1e3, MB: 1e6, GiB: 2 ** 30, s: 1000 };
+  const UNITS: Readonly<Record<string, number>> = { kB: 1e3, MB: 1e6, MiB: 2 ** 20, GiB: 2 ** 30, s: 1000 };
   const stated = Array.from(
     page.matchAll(/\| ([\d,]+) ?(\w*) +\|$/gm),
     ([, number = '', unit = '']) => Number(number.replaceAll(',', '')) * (UNITS[unit] ?? 1),

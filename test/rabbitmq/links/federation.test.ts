@@ -4,6 +4,7 @@ import { LinkEndpoint } from '../../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { agentService } from '../../docker/agent-view';
 import { resourcesOf } from '../../docker/fixture';
+import { LINEAR_LIMIT } from '../../linear-limit';
 import { another, delivered, parameters, settings, Sites, sites } from './linked-clusters';
 
 /** Adds an upstream through which the south cluster federates from the north cluster. */
@@ -292,6 +293,17 @@ describe('at synth, a federation', () => {
       'policy "p": federation is for exchanges, classic and quorum queues, got pattern "^events" that also matches the ' +
         'stream "events": use a pattern without it',
     );
+  });
+
+  it('checks thousands of exchanges with policies of their own in linear time', LINEAR_LIMIT, () => {
+    const of = sites();
+    upstream(of);
+    for (let number = 1; number <= 3000; number += 1) {
+      const name = `events-${number}`;
+      for (const cluster of [of.north, of.south]) cluster.addExchange(name);
+      of.south.addPolicy(name, { pattern: `^${name}\\b`, definition: { 'federation-upstream': 'north' } });
+    }
+    expect(of.south.node.validate()).toEqual([]);
   });
 
   it('brings a message to an exchange by one route only', () => {
