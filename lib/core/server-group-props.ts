@@ -30,6 +30,11 @@ export interface ServerGroupProps<Version extends SoftwareVersion = SoftwareVers
   /** Enables TLS, with generated certificates unless you give your own. @default false */
   readonly tls?: boolean | ServerTlsOptions;
   /**
+   * CPU limit of each server, in cores, from 0.1. A change restarts the hosts one at a time.
+   * @default none
+   */
+  readonly cpus?: number;
+  /**
    * Limit of open files for each server, at least 1024.
    *
    * It may be higher than the default. A deploy tries it in a test container before it restarts a service. A

@@ -1,11 +1,12 @@
 import { Annotations } from 'cdktf';
 import { Construct } from 'constructs';
-import { assertLimits } from './config/limits';
+import { assertCpus, assertLimits } from './config/limits';
 import { HostGroup, HostGroupProps } from './host-group';
 import { Listener, ListenerTarget } from './listener';
 import { ValidationError } from './model/errors';
 import { GroupSpec, HostAlias } from './model/hosts/host';
 import { LOG_FORMATS } from './model/hosts/log-format';
+import { ServiceSpec } from './model/hosts/service';
 import { assertAdvertisable } from './model/network/advertised-addresses';
 import { has, OptionKind } from './model/options/option-kinds';
 import { assertKind, assertOptions, omitUndefined, OptionNames } from './model/options/options';
@@ -54,6 +55,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   readonly #product: Product<Version>;
   readonly #platform: IPlatform;
   readonly #hasDefaultVersion: boolean;
+  readonly #cpus: number | undefined;
   readonly #logins = new Map<string, Login>();
   /** The addresses that the program advertises explicitly, by the name of the client port. */
   readonly #named = new Map<string, string>();
@@ -77,7 +79,9 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     this.#platform = props.platform;
     const { administrator, openFiles, readyTimeoutSeconds = product.readyTimeoutSeconds } = props;
     assertLimits(this, { openFiles, readyTimeoutSeconds });
-    const { logFormat } = props;
+    const { logFormat, cpus } = props;
+    assertCpus(this, cpus);
+    this.#cpus = cpus;
     if (logFormat !== undefined) assertOneOf(this, 'logFormat', logFormat, LOG_FORMATS);
     assertKind(this, 'version', versionKindOf(product), props.version);
     this.#hasDefaultVersion = props.version === undefined;
@@ -233,7 +237,10 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
       };
     };
     setSummaryEntry(this, () => summariseGroup(spec.name, operator(), this.administratorName));
-    const hosts = this.#hasDefaultVersion ? markDefaultVersion(spec.hosts, this.version) : spec.hosts;
+    const hosts = spec.hosts.map((host) => ({
+      ...host,
+      services: host.services.map((service) => this.#withCommonOptions(service)),
+    }));
     return { waitsForProgress: this.commonSettings.waitsForProgress === true, ...spec, hosts, operator };
   }
 
@@ -293,6 +300,15 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     for (const warning of warnings) if (warning !== undefined) Annotations.of(this).addWarning(warning);
   }
 
+  /** Limits the product's own servers. Makes a deploy keep a default series of those that store data. */
+  #withCommonOptions(service: ServiceSpec): ServiceSpec {
+    if (service.software.kind !== this.version.kind) return service;
+    const keepsSeries = this.#hasDefaultVersion && service.stores !== undefined;
+    const versionClass = keepsSeries ? this.version.constructor.name : undefined;
+    const software = { ...service.software, ...omitUndefined({ versionClass }) };
+    return { ...service, software, ...omitUndefined({ cpus: this.#cpus }) };
+  }
+
   #portOf({ port, tlsPort = port }: Product['endpoint']): number {
     return this.commonSettings.tls === undefined ? port : tlsPort;
   }
@@ -330,19 +346,6 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     this.addWarnings([...new Set(warnings)]);
     return [];
   }
-}
-
-/** Makes a deploy keep the series of the servers that store a cluster's data. */
-function markDefaultVersion(hosts: GroupSpec['hosts'], version: SoftwareVersion): GroupSpec['hosts'] {
-  const versionClass = version.constructor.name;
-  return hosts.map((host) => ({
-    ...host,
-    services: host.services.map((service) =>
-      service.stores !== undefined && service.software.kind === version.kind
-        ? { ...service, software: { ...service.software, versionClass } }
-        : service,
-    ),
-  }));
 }
 
 /** Describes the versions of `product` for the check of an option. */

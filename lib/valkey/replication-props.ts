@@ -95,6 +95,12 @@ export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> 
    */
   readonly memoryMiB?: number;
   /**
+   * Name under which clients ask the sentinels for the primary, e.g. `mymaster`. A deploy rejects a change
+   * while a server runs, since clients would no longer find the primary.
+   * @default the name of the group
+   */
+  readonly primaryName?: string;
+  /**
    * How long the primary may be unresponsive before the sentinels replace it, 500 to 600,000. It must exceed
    * the slowest command or script, and the longest disk stall, because a primary is killed once the
    * sentinels give it up. A change needs no restart.

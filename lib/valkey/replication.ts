@@ -76,7 +76,7 @@ export class ValkeyReplication
   public readonly clientPort: number;
   /** Port of the sentinels for clients: 26379, or 26380 with `tls`. */
   public readonly sentinelPort: number;
-  /** Name under which clients ask the sentinels for the primary. It is the name of the group. */
+  /** Name under which clients ask the sentinels for the primary. */
   public readonly primaryName: string;
   readonly #trialProps: object;
   readonly #settings: ReplicationSettings;
@@ -101,7 +101,7 @@ export class ValkeyReplication
     this.port = VALKEY_PORTS.server[protocol];
     this.clientPort = this.port;
     this.sentinelPort = VALKEY_PORTS.sentinel[protocol];
-    this.primaryName = this.hostGroupName;
+    this.primaryName = props.primaryName ?? this.hostGroupName;
     this.#probePassword = this.secretOrGenerated('probePassword', 'probe-password', props.probePassword);
     this.#accounts = [
       accountOf({ name: this.administratorName, password: this.administratorPassword }, ADMINISTRATOR_RULES),
@@ -228,7 +228,7 @@ export class ValkeyReplication
       })),
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
       commandService: 'server',
-      checkCommand: [NODE, 'fits'],
+      checkCommand: [NODE, 'fits', primaryName],
       joinedCommand: [APPLY_DECLARATIONS_SCRIPT, 'joined'],
       driftCommand: [APPLY_DECLARATIONS_SCRIPT, 'drift'],
       repairCommand: [APPLY_DECLARATIONS_SCRIPT, 'repair'],

@@ -31,6 +31,7 @@ export function settingsOf(
   assertLimits(subject, { memoryMiB });
   assertHosts(subject, hosts);
   assertHostsTrust(subject, common.tls);
+  assertPrimaryName(subject, props.primaryName);
   assertInteger(subject, 'downAfterMilliseconds', downAfterMilliseconds, 500, 600_000);
   const directives = Problems.gather(subject, (problems) =>
     directivesOf(problems, { ...props, tls: common.tls }, hosts),
@@ -82,6 +83,14 @@ function assertJsonLog(
   throw new ValidationError(
     subject,
     `log-format follows from logFormat json, got "${other}": keep one of the two`,
+  );
+}
+
+function assertPrimaryName(subject: ErrorSubject, name: string | undefined): void {
+  if (name === undefined || /^\w[\w.-]{0,127}$/.test(name)) return;
+  throw new ValidationError(
+    subject,
+    `primaryName must have 1 to 128 letters, digits and . _ -, got ${JSON.stringify(name)}`,
   );
 }
 

@@ -16,7 +16,8 @@ import {
   ValkeyVersion,
   ZooKeeperEnsemble,
 } from '../../lib';
-import { ServerGroup } from '../../lib/extend';
+import { containerOptions, containerSettings } from '../../lib/core/node/container-options';
+import { GroupSpec, ServerGroup } from '../../lib/extend';
 import { LoadBalancer, LoadBalancerListener, Network, NetworkLoadBalancer } from '../../lib/alicloud';
 import { platformIn } from '../alicloud/ecs-fixture';
 import { resourcesOf } from '../alicloud/synthesis';
@@ -98,6 +99,30 @@ function onEcs(stack: TerraformStack) {
   const platform = platformIn(stack, { network, machines, images: Images.fromRegistry(NAMES) });
   return { platform, front: { network, servers: platform, allowFrom: [CLIENTS] } };
 }
+
+it.each(ROWS.slice(0, -1))('$product limits the CPU of its servers', ({ make }) => {
+  const { stack, platform } = onDocker();
+  const specs: (() => GroupSpec)[] = [];
+  const place = platform.place.bind(platform);
+  platform.place = (spec, after) => {
+    specs.push(spec);
+    return place(spec, after);
+  };
+  const props = { platform, cpus: 1.5 };
+  const group = make(stack, props);
+  const limits = specs.flatMap((spec) =>
+    spec().hosts.flatMap(({ services }) =>
+      services.flatMap((service) =>
+        containerOptions(containerSettings(service, 'image', {})).filter(([name]) => name === '--cpu-quota'),
+      ),
+    ),
+  );
+  expect(new Set(limits.map(([, quota]) => quota))).toEqual(new Set(['150000']));
+  expect(limits.length).toBeGreaterThanOrEqual(group.nodes.length);
+  const other = onDocker();
+  const tooFew = { platform: other.platform, cpus: 0 };
+  expect(() => make(other.stack, tooFew)).toThrow('cpus must be a number of cores from 0.1');
+});
 
 describe.each(ROWS)('$product', ({ make, port, listeners, setting: [settings, line] }) => {
   it('has an endpoint for each host', () => {

@@ -182,7 +182,11 @@ const using = (bytes: number, limit = 500, keys = KEYS): ShellFacts => ({
 const LOWERED = { [APPLIED]: confWith(500) };
 const HAS_JOINED = { [`${HOME}/joined`]: '' };
 
-describeScript(nodeWith([], LOWERED), 'valkey-node fits', [
+describeScript(nodeWith([], LOWERED), 'valkey-node fits myMaster', [
+  ['the primary keeps its name', using(1), 1, '', "set primaryName to 'main'"],
+]);
+
+describeScript(nodeWith([], LOWERED), 'valkey-node fits main', [
   ['a killed query does not pass', { ...HAS_JOINED, killed: 1 }, 1, '', 'no server with all data'],
   ['nor does a server that loads', { ...HAS_JOINED, a: 'loading:1' }, 1, '', 'no server with all data'],
   ['or that syncs', { ...HAS_JOINED, a: replicaOf('b', 'down', 0) }, 1, '', 'no server with all data'],

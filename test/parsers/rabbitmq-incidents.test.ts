@@ -9,7 +9,8 @@ import { brokerService } from '../../lib/rabbitmq/service/broker-service';
 import { membershipFile } from '../../lib/rabbitmq/service/cluster-files';
 import { nodeConfigurationFiles } from '../../lib/rabbitmq/service/node-configuration';
 import { nodeCommand } from '../../lib/rabbitmq/service/node-scripts';
-import { distributionFiles } from '../../lib/rabbitmq/tls/tls-files';
+import { ENVIRONMENT_CONF_PATH, renderEnvironmentConf } from '../../lib/rabbitmq/config/environment-conf';
+import { distributionFile } from '../../lib/rabbitmq/tls/tls-files';
 import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
 import { engineImages } from '../../scripts/engine-images';
 import { Authority } from '../command/certificates/authority';
@@ -198,7 +199,8 @@ describe('a broker whose certificate has expired', () => {
   beforeAll(() =>
     start({
       ...render({ extraLines: ['ssl_options.bypass_pem_cache = true'] }),
-      ...Object.fromEntries(distributionFiles().map(({ path, text }) => [path, text])),
+      [distributionFile().path]: distributionFile().text,
+      [ENVIRONMENT_CONF_PATH]: renderEnvironmentConf('test', '', true),
       [TLS_PATHS.nodeAuthority]: authority.certificate,
       [TLS_PATHS.node]: issue(2021),
     }),

@@ -146,7 +146,7 @@ describe('settings of Kafka', () => {
     [{ product: 'rocketmq', timeouts: 'fast' }, 'timeouts: is not a known setting'],
     [{ groups: 2 }, 'groups: is not a known setting'],
     [{ product: 'rocketmq', rebalance: true }, 'rebalance: is not a known setting'],
-    [{ product: 'rocketmq', frontEnd: 'none' }, 'got none: only Kafka, ZooKeeper and Valkey run without one'],
+    [{ product: 'rocketmq', frontEnd: 'none' }, 'got none: only RocketMQ needs a front end'],
     [{ metadataVersion: 4.4 }, 'metadataVersion: must be a string, got 4.4: put it in quotes'],
     [{}, "got 4.4 for kafka:4.3: set version to '4.3'", { images: { kafka: 'kafka:4.3' } }],
     [{ version: '3.9' }, /got "?3\.9/, { images: { kafka: 'kafka:3.9' } }],

@@ -1,4 +1,4 @@
-import { ErrorSubject } from '../model/errors';
+import { ErrorSubject, ValidationError } from '../model/errors';
 import { assertInteger } from '../model/options/values';
 
 /** Largest accepted memory, 1 PiB. */
@@ -14,6 +14,12 @@ export interface Limits {
   readonly openFiles?: number | undefined;
   /** How long a deploy waits, up to a day. */
   readonly readyTimeoutSeconds?: number | undefined;
+}
+
+/** @throws ValidationError unless `cpus` is unset, or a number of cores */
+export function assertCpus(subject: ErrorSubject, cpus: number | undefined): void {
+  if (cpus === undefined || (cpus >= 0.1 && cpus <= 1024)) return;
+  throw new ValidationError(subject, `cpus must be a number of cores from 0.1 to 1024, got ${cpus}`);
 }
 
 /** @throws ValidationError for a given limit that is out of range */

@@ -13,7 +13,7 @@ export interface ClusterPlace {
   readonly site: Site;
   readonly props: Pick<
     ServerGroupProps,
-    'platform' | 'name' | 'addresses' | 'openFiles' | 'readyTimeoutSeconds' | 'logFormat'
+    'platform' | 'name' | 'addresses' | 'cpus' | 'openFiles' | 'readyTimeoutSeconds' | 'logFormat'
   > & {
     readonly hosts?: number;
     readonly administrator: { readonly password?: Secret };

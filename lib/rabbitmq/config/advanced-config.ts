@@ -14,6 +14,9 @@ const DEAD_LETTER_RETRY = { key: 'dead_letter_worker_publisher_confirm_timeout',
 /** Entries that say where messages and metadata are stored. */
 const DATA_FOLDERS = /^(?:(?:rabbit|ra|osiris)\.data_dir|ra\.wal_data_dir|mnesia\.dir)$/;
 
+/** An entry whose value is the unspecified IP address. */
+const ANY_ADDRESS = /\{\s*0(?:\s*,\s*0)+\s*\}/;
+
 const AS_SETTINGS = 'use settings, so that firewalls and proxies follow';
 const DECLARE = 'use addDefinitions (definitions in YAML)';
 /** Entries that would override what the cluster computes, each with the option to use instead. */
@@ -94,6 +97,11 @@ export function assertAdvancedEntries(
     if (way !== undefined)
       problems.add(
         `advanced.${entry.application} must not override what the cluster computes, ${got}: ${way}`,
+      );
+    if (nameOf(entry) === 'kernel.inet_dist_use_interface' && !ANY_ADDRESS.test(entry.text))
+      problems.add(
+        `advanced.kernel must suit all hosts, ${got} with the address of one: the others would not start; ` +
+          'delete this entry',
       );
     if (DATA_FOLDERS.test(nameOf(entry)) && !isOnVolume(/"([^"]*)"/.exec(entry.text)?.[1] ?? ''))
       problems.add(

@@ -182,6 +182,13 @@ function assertWorkable(subject: ErrorSubject, { key, value }: RabbitMqSetting):
         'delete this line',
     );
   }
+  if (key === 'log.journald' && isSameValue(value, 'true')) {
+    throw new ValidationError(
+      subject,
+      `${key} must be false, got ${value}: a container has no journal, so the broker would not start; ` +
+        'delete this line, and read the log with the logs command',
+    );
+  }
   if (key !== 'distribution.listener.interface' || !LOOPBACK.test(value)) return;
   throw new ValidationError(
     subject,

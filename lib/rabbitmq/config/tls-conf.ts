@@ -60,12 +60,6 @@ export function tlsLines(
   ];
 }
 
-/** Renders `rabbitmq-env.conf`, which makes the broker and its tools use TLS for inter-node connections. */
-export function renderDistributionEnvironment(): string {
-  const flags = `"-proto_dist inet_tls -ssl_dist_optfile ${TLS_PATHS.distribution}"`;
-  return `SERVER_ADDITIONAL_ERL_ARGS=${flags}\nRABBITMQ_CTL_ERL_ARGS=${flags}\n`;
-}
-
 /** Renders the options of TLS between nodes. Both ends verify each other. */
 export function renderDistributionOptions(): string {
   const both = [

@@ -12,6 +12,7 @@ import {
 import { NOT_EMPTY } from '../../core/model/secrets/secret-form';
 import { secretNameOf } from '../../core/model/secrets/secret-name';
 import { withLineEnd } from '../../core/secret';
+import { ENVIRONMENT_CONF_PATH } from '../config/environment-conf';
 import { OPTIONS } from '../options.generated';
 
 /** Files of a node, and the secrets that they contain. */
@@ -102,9 +103,11 @@ export function assertDistinctPaths(subject: ErrorSubject, paths: readonly strin
   for (const [index, path] of paths.entries()) {
     const other = paths.find((each, at) => at !== index && (each === path || each.startsWith(`${path}/`)));
     if (other === undefined) continue;
+    const way =
+      other === ENVIRONMENT_CONF_PATH ? 'use erlangFlags instead of this file' : 'choose another path';
     throw new ValidationError(
       subject,
-      `the files of a node must have different paths, got ${path} and ${other}: choose another path`,
+      `the files of a node must have different paths, got ${path} and ${other}: ${way}`,
     );
   }
 }

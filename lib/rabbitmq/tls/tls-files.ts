@@ -8,7 +8,7 @@ import {
   ServedCertificate,
 } from '../../core/tls/served-certificate';
 import { RabbitMqSetting } from '../config/extra-conf';
-import { renderDistributionEnvironment, renderDistributionOptions, TLS_PATHS } from '../config/tls-conf';
+import { renderDistributionOptions, TLS_PATHS } from '../config/tls-conf';
 import { protocolsOf, proxyProtocolKeyOf } from '../listeners/protocols';
 import { RabbitMqPlugin } from '../service/plugins';
 import { RabbitMqTls } from './tls-options';
@@ -50,12 +50,9 @@ export function pairsOf(
   return [...pairs, { ...interNodeCertificate(betweenNodes, { ...common, ports }), ...own }];
 }
 
-/** Describes the files that make a broker and its tools use TLS for inter-node connections. */
-export function distributionFiles(): readonly FileSpec[] {
-  return [
-    readableFile(TLS_PATHS.distribution, renderDistributionOptions(), 'restart'),
-    readableFile('/etc/rabbitmq/rabbitmq-env.conf', renderDistributionEnvironment(), 'restart'),
-  ];
+/** Describes the file with the options of TLS for inter-node connections. */
+export function distributionFile(): FileSpec {
+  return readableFile(TLS_PATHS.distribution, renderDistributionOptions(), 'restart');
 }
 
 function tlsPortsOf({

@@ -11,9 +11,12 @@ measure_data() {
   return 1
 }
 
-# Fails if the declared limits would drop keys of the primary, or reject all writes.
+# Fails if the declared limits would drop keys of the primary or reject all writes, or if $1 renames it.
 fits() {
   local info limit databases may_evict deployed used last file=/etc/valkey/limits
+  [[ $1 == "$PRIMARY_NAME" ]] ||
+    fail "clients and sentinels know the primary as $PRIMARY_NAME, so it cannot become $1: \
+set primaryName to '$PRIMARY_NAME'"
   read -r limit databases may_evict <"${STAGED_FILES:-}$file"
   deployed=$(read_deployed maxmemory)
   # A limit that the code has not changed is never lowered, and that of a cache may be.

@@ -1,7 +1,7 @@
 #!/bin/bash
 # valkey-node ready [--wait SECONDS] [--explain] [--without HOST]...
 # valkey-node may-stop | leads | before-stop | stopping | describe | leave HOST...
-# valkey-node fits | lost-by-restart | accept-loss [--confirm]
+# valkey-node fits [PRIMARY_NAME] | lost-by-restart | accept-loss [--confirm]
 # Answers a roll-out for the server or the sentinel of this container. A failure prints one line on standard error.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
@@ -290,7 +290,7 @@ case ${1:-} in
   fits)
     # shellcheck source=lib/valkey/node/valkey-fits.sh
     source /opt/brokers/bin/valkey-fits
-    fits
+    fits "${2:-$PRIMARY_NAME}"
     ;;
   may-stop) "${ROLE}_may_stop" ;;
   *) fail 'usage: valkey-node ready|may-stop|leads|before-stop|leave|describe|fits|lost-by-restart|accept-loss' 64 ;;

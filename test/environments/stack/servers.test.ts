@@ -49,6 +49,27 @@ describe('an environment with machines', () => {
     expect(output['mq_statistics_url']?.value).toContain('10.0.0.100');
   });
 
+  it('runs RabbitMQ without a front end, for clients that list all hosts', () => {
+    const stack = built({ clusters: { mq: { product: 'rabbitmq', plugins: ['rabbitmq_mqtt'] } } });
+    expect(stack.output['mq_amqp_endpoint']?.value).toBe('10.0.0.11:5672,10.0.0.12:5672,10.0.0.13:5672');
+    expect(() => built({ clusters: { mq: { product: 'rabbitmq', warren: true } } })).toThrow(
+      'frontEnd: must be haproxy-keepalived for a warren, got none',
+    );
+  });
+
+  it("passes on the CPU limit, Erlang's flags and the name of Valkey's primary", () => {
+    const stack = built({
+      clusters: {
+        mq: { product: 'rabbitmq', cpus: 1.5, erlangFlags: '+S 2:2' },
+        carts: { product: 'valkey', primaryName: 'myMaster' },
+      },
+    });
+    expect(stack.output['carts_primary_name']?.value).toBe('myMaster');
+    for (const text of ['+S 2:2', 'sentinel monitor myMaster '])
+      expect(JSON.stringify(stack)).toContain(text);
+    expect(JSON.stringify(stack)).toMatch(/cpus\W+1\.5/);
+  });
+
   it('runs all products with their pairs, whatever their order', () => {
     const clusters = Object.entries({
       ...Object.fromEntries(
@@ -71,7 +92,7 @@ describe('an environment with machines', () => {
     [{ backup: { to: { kind: 'oss', bucket: 'acme' } } }, 'must be s3 or folder with machines'],
     [
       { clusters: { a: { product: 'rabbitmq', frontEnd: 'slb' } } },
-      'clusters.a.frontEnd: must be haproxy-keepalived, got slb',
+      'clusters.a.frontEnd: must be haproxy-keepalived or none, got slb',
     ],
     [
       { clusters: { a: { product: 'valkey', floatingAddress: '10.0.0.9' } } },

@@ -19,6 +19,18 @@ it('extra lines may be those of a file, whichever editor has saved it', () => {
   expect(placing({ extraLines: [128] })).toThrow('an extra line must be a string, got 128');
 });
 
+it.each([
+  [{ extraLines: ['log.journald = true'] }, { extraLines: ['log.journald = false'] }, 'has no journal'],
+  [
+    { advanced: { kernel: '{inet_dist_use_interface, {10,0,0,11}}' } },
+    { advanced: { kernel: '{inet_dist_use_interface, {0, 0, 0, 0}}' } },
+    'the others would not start',
+  ],
+])('%j is rejected, because a broker would crash on it', (crashing, harmless, message) => {
+  expect(placing(crashing)).toThrow(message);
+  expect(placing(harmless)).not.toThrow();
+});
+
 describe('settings', () => {
   it("are lines in a file that only the broker reads, with each node's values and a placeholder per secret", () => {
     const { platform } = placeCluster({

@@ -1,6 +1,8 @@
+const NUMERIC_ORDER = new Intl.Collator('en', { numeric: true });
+
 /** Compares two series or releases numerically, oldest first: `3.9` comes before `3.10`. */
 export function compareSeries(one: string, other: string): number {
-  return one.localeCompare(other, 'en', { numeric: true });
+  return NUMERIC_ORDER.compare(one, other);
 }
 
 /** Returns the warning for a `version` later than `newest`, the newest series that this library knows. */
