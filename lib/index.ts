@@ -12,6 +12,7 @@ export * from './backup/index';
 export { Connections, type IConnectable, type ISecurityGroup } from './core/connections/connections';
 export { Peer, type PeerRule } from './core/connections/peer';
 export { Port } from './core/connections/port';
+export { type DeclaredObjects, type DeclaredQueue, listDeclarations } from './core/declared-objects';
 export { DeploySummary } from './core/deploy-summary';
 export { DockerPlatform } from './docker/docker-platform';
 export { SshPlatform } from './ssh/ssh-platform';

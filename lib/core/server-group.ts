@@ -1,6 +1,7 @@
 import { Annotations } from 'cdktf';
 import { Construct } from 'constructs';
 import { assertCpus, assertLimits } from './config/limits';
+import { addDeclarationSource } from './declared-objects';
 import { HostGroup, HostGroupProps } from './host-group';
 import { Listener, ListenerTarget } from './listener';
 import { ValidationError } from './model/errors';
@@ -105,6 +106,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     this.administratorName = name;
     this.administratorPassword = password;
     this.#logins.set(name, { name, password });
+    addDeclarationSource(this, () => ({ users: [...this.#logins.keys()].slice(1) }));
     const { innerSecretId = 'inner-password' } = product;
     const innerPassword = this.secretOrGenerated('innerPassword', innerSecretId, props.innerPassword);
     const { version } = this;

@@ -1,10 +1,10 @@
-import { Lazy } from 'cdktf';
+import { ITerraformDependable, Lazy } from 'cdktf';
 import { assertOptions } from '../core/model/options/options';
 import { assertOneOf } from '../core/model/options/values';
 import { ClientTemplates } from '../core/model/product/operator';
 import { Login } from '../core/model/secrets/login';
 import { CA_FILE, knowsAuthority, PresentedCertificate } from '../core/model/tls/client-tls';
-import { jaasLogin } from '../core/terraform/expressions/client-values';
+import { availableAfter, jaasLogin } from '../core/terraform/expressions/client-values';
 import { listCaFile } from '../core/tls/client-settings';
 import { SASL_MECHANISM } from './config/server-properties';
 import { KafkaClientOptions } from './declarations/user';
@@ -47,6 +47,7 @@ const SPRING_NAMES: Properties = {
 /** The members of a cluster that its clients depend on. */
 interface Servers {
   readonly securityProtocol: string;
+  readonly ready: ITerraformDependable;
   /** Lists where clients connect first. */
   readonly bootstrap: (direct: boolean) => readonly string[];
 }
@@ -65,8 +66,8 @@ export function clientProperties(
   const servers = Lazy.stringValue({ produce: () => cluster.bootstrap(direct).join(',') });
   const own =
     client === 'java'
-      ? javaProperties(jaasLogin(SCRAM_MODULE, login))
-      : librdkafkaProperties(login.name, login.password.value);
+      ? javaProperties(availableAfter(cluster.ready, jaasLogin(SCRAM_MODULE, login)))
+      : librdkafkaProperties(login.name, availableAfter(cluster.ready, login.password.value));
   return propertiesOf(servers, cluster.securityProtocol, own);
 }
 

@@ -1,3 +1,5 @@
+import { ITerraformDependable } from 'cdktf';
+import { availableAfter } from '../core/terraform/expressions/client-values';
 import { endpointAt, IFrontEnd } from '../core/listener';
 import { REQUIRED_OBJECT } from '../core/model/options/option-kinds';
 import { assertKind, assertOptions, nameOf } from '../core/model/options/options';
@@ -58,13 +60,17 @@ export interface RocketMqTopic {
 }
 
 /** Creates the handle of a user of the proxies at `endpoints`. */
-export function userHandle(login: Login, endpoints: readonly string[]): RocketMqUser {
+export function userHandle(
+  login: Login,
+  endpoints: readonly string[],
+  ready: ITerraformDependable,
+): RocketMqUser {
   return {
     ...login,
     clientProperties: (front) => ({
       endpoints: front === undefined ? endpoints.join(';') : endpointAt(`user ${login.name}`, front, 'grpc'),
       accessKey: login.name,
-      accessSecret: login.password.value,
+      accessSecret: availableAfter(ready, login.password.value),
     }),
   };
 }

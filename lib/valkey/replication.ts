@@ -18,6 +18,7 @@ import { linesForData } from './config/limits';
 import { relianceWarnings } from './config/reliance';
 import { renderSentinelConf } from './config/sentinel-conf';
 import { renderValkeyConf } from './config/valkey-conf';
+import { availableAfter } from '../core/terraform/expressions/client-values';
 import { connectionUri } from './connection-uri';
 import { METRICS_RULES, valkeyExporter } from './exporter';
 import { valkeyMetrics } from './metrics';
@@ -44,6 +45,12 @@ import { ValkeyVersion } from './version';
  * A Valkey primary with its replicas. Each host runs a server and a sentinel, and the sentinels replace a
  * primary that fails. Clients ask the sentinels for the primary, or reach it through `primaryListener`.
  *
+ * ```ts
+ * const valkey = new ValkeyReplication(stack, 'valkey', { platform });
+ * valkey.addUser('shop', { keys: ['orders:*'] });
+ * new HaproxyPair(stack, 'proxy', { platform, listeners: [valkey.primaryListener()] });
+ * ```
+ *
  * After an outage of all hosts, their clocks decide which replica has the newest data. If hosts fail one
  * after another and one disk is lost, a write that `WAIT 1` has confirmed survives, unless the last two hosts
  * failed within a second of each other.
@@ -58,11 +65,6 @@ import { ValkeyVersion } from './version';
  * A deploy that stops all servers first turns on any append-only file that was turned off by hand. After a
  * crash of all servers, a primary that ran without its file waits for the replicas, and the newest one is
  * promoted.
- *
- * @example
- * const valkey = new ValkeyReplication(stack, 'valkey', { platform });
- * valkey.addUser('shop', { keys: ['orders:*'] });
- * new HaproxyPair(stack, 'proxy', { platform, listeners: [valkey.primaryListener()] });
  */
 export class ValkeyReplication
   extends ServerGroup<ValkeyVersion>
@@ -146,7 +148,11 @@ export class ValkeyReplication
     const user = this.addLogin(name, options, OPTIONS.ValkeyUserOptions, (login) => {
       this.#accounts.push(accountOf(login, rulesOf(this, name, options)));
     });
-    return { ...user, connectionUri: (front, uri) => connectionUri(this.#target, user, front, uri) };
+    return {
+      ...user,
+      connectionUri: (front, uri) =>
+        availableAfter(this.ready, connectionUri(this.#target, user, front, uri)),
+    };
   }
 
   /** Lists the one listener, `primary`. Only a `HaproxyPair` can serve it; see `primaryListener`. */

@@ -30,6 +30,11 @@ import { ZooKeeperVersion } from './version';
  * A ZooKeeper ensemble of three or five members, and its users. Host N has the server id N.
  * Clients authenticate with SASL DIGEST-MD5.
  *
+ * ```ts
+ * const ensemble = new ZooKeeperEnsemble(stack, 'zookeeper', { platform });
+ * const hbase = ensemble.addUser('hbase');
+ * ```
+ *
  * Followers notice a killed leader at once, and a paused or isolated one after `tickTime` × `syncLimit`. The
  * Java client pauses up to 1 s before each connection attempt, and may try the lost member again, so it can
  * recover some seconds after the ensemble does.
@@ -44,10 +49,6 @@ import { ZooKeeperVersion } from './version';
  * you delete `/var/lib/zookeeper/set-aside`.
  *
  * If `Monitoring` watches the ensemble, a deploy rejects an image without ZooKeeper's Prometheus provider.
- *
- * @example
- * const ensemble = new ZooKeeperEnsemble(stack, 'zookeeper', { platform });
- * const hbase = ensemble.addUser('hbase');
  */
 export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements IListenerTarget {
   /** The hosts in the order of their server ids. */
@@ -102,7 +103,11 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
    * @throws ValidationError for a bad name, a plain-text password, or a repeated name
    */
   public addUser(name: string, options: ZooKeeperUserOptions = {}): ZooKeeperUser {
-    return userHandle(this.addLogin(name, options, OPTIONS.ZooKeeperUserOptions), this.connectString);
+    return userHandle(
+      this.addLogin(name, options, OPTIONS.ZooKeeperUserOptions),
+      this.connectString,
+      this.ready,
+    );
   }
 
   protected override trialProps(): object {

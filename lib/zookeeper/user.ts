@@ -1,7 +1,8 @@
+import { ITerraformDependable } from 'cdktf';
 import { endpointAt, IFrontEnd } from '../core/listener';
 import { Login } from '../core/model/secrets/login';
 import { ISecret } from '../core/model/secrets/secret';
-import { jaasLogin } from '../core/terraform/expressions/client-values';
+import { availableAfter, jaasLogin } from '../core/terraform/expressions/client-values';
 
 /** The user for inter-node authentication and membership changes. */
 export const INNER_USER = 'inner';
@@ -36,15 +37,15 @@ export interface ZooKeeperUser extends Login {
 }
 
 /** Creates the handle of a user of the members in `connectString`. */
-export function userHandle(login: Login, connectString: string): ZooKeeperUser {
+export function userHandle(login: Login, connectString: string, ready: ITerraformDependable): ZooKeeperUser {
   return {
     ...login,
     clientProperties: (front) => ({
       connectString:
         front === undefined ? connectString : endpointAt(`user ${login.name}`, front, 'zookeeper'),
       username: login.name,
-      password: login.password.value,
-      jaasConfig: `Client { ${jaasLogin(DIGEST_MODULE, login)} };`,
+      password: availableAfter(ready, login.password.value),
+      jaasConfig: availableAfter(ready, `Client { ${jaasLogin(DIGEST_MODULE, login)} };`),
     }),
   };
 }

@@ -44,14 +44,11 @@ function describeValues(
 
 function formatCode(id: string, fields: Fields, code: Fields): string {
   const declared = toPolicy(id, code);
-  const isImported = isOperatorPolicy(id);
-  const place = isImported
-    ? `operator policy ${declared.name} of the imported definitions`
-    : `policy ${declared.name}`;
+  const place = `${isOperatorPolicy(id) ? 'operator ' : ''}policy ${declared.name}`;
   if (!hasDefinition(fields)) return `nothing (remove ${place})`;
   const kept: Item = { ...toPolicy(id, fields) };
   const options = listChanges(kept, { ...declared }).map(
-    (key) => `${isImported ? showValue(key) : key.replace('apply-to', 'applyTo')}: ${showValue(kept[key])}`,
+    (key) => `${key.replace('apply-to', 'applyTo')}: ${showValue(kept[key])}`,
   );
   return `${options.join(', ')} (in ${place})`;
 }

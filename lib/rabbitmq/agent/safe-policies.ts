@@ -3,6 +3,7 @@
  * Nothing there follows later changes, so a generated policy never hides one that the code does not declare.
  */
 import { createHash } from 'node:crypto';
+import { shortDigest } from '../../core/model/text/digest';
 import { exactTexts } from '../../core/model/text/regular-expression';
 import { DefinitionsDocument, DefinitionValues, PolicyDefinition } from '../config/definitions';
 import {
@@ -111,7 +112,7 @@ async function applyInVhost(
   }
   await replacePolicies(vhost, generated[0], contents, ask);
   if (version.defaultDeliveryLimit !== undefined && document.vhosts.some(({ name }) => name === vhost))
-    await liftDeliveryLimit(vhost, ask);
+    await liftDeliveryLimit(vhost, planned[1], generated[1], ask);
   return [...queuesBy(unprotected)].map(
     ([text, each]) => `WARNING: ${namedQueues(each)} can drop messages: add ${text}, which is not declared`,
   );
@@ -145,14 +146,41 @@ async function replacePolicies(
   for (const { name } of live) if (!wanted.has(name)) await ask({ ...call(name), method: 'DELETE' });
 }
 
-/** Covers the queues that clients declare in a vhost of this stack. */
-async function liftDeliveryLimit(vhost: string, ask: ApiCaller): Promise<void> {
-  const definition = { 'delivery-limit': -1 };
-  await ask({
+/**
+ * Covers the queues that clients declare in a vhost of this stack. A declared operator policy would hide the
+ * one for all queues, so each is repeated with the key.
+ */
+async function liftDeliveryLimit(
+  vhost: string,
+  declared: readonly PolicyDefinition[],
+  live: readonly PolicyDefinition[],
+  ask: ApiCaller,
+): Promise<void> {
+  const hiding = declared.filter(
+    (policy) => policy.vhost === vhost && ['all', 'queues', 'quorum_queues'].includes(policy['apply-to']),
+  );
+  const wanted = new Map([
+    [`${PREFIX}deliveries`, { pattern: '.*', priority: LOWEST_PRIORITY, definition: {} }],
+    ...hiding.map(
+      ({ name, pattern, priority, definition }) =>
+        [
+          `${PREFIX}deliveries.${shortDigest(name)}`,
+          { pattern, priority: priority + 0.5, definition },
+        ] as const,
+    ),
+  ]);
+  const call = (name: string) => ({
     what: `lift the delivery limit of vhost "${vhost}"`,
-    method: 'PUT',
-    path: ['operator-policies', vhost, `${PREFIX}deliveries`],
-    body: { pattern: '.*', 'apply-to': 'quorum_queues', priority: LOWEST_PRIORITY, definition },
+    path: ['operator-policies', vhost, name],
     passes: [NOT_FOUND, ...NOT_ALLOWED],
   });
+  for (const [name, { definition, ...selectors }] of wanted) {
+    const body = {
+      ...selectors,
+      'apply-to': 'quorum_queues',
+      definition: { 'delivery-limit': -1, ...definition },
+    };
+    await ask({ ...call(name), method: 'PUT', body });
+  }
+  for (const { name } of live) if (!wanted.has(name)) await ask({ ...call(name), method: 'DELETE' });
 }

@@ -91,7 +91,9 @@ export interface BindingDefinition {
 
 /** Value of a runtime parameter: settings, or a list of settings. */
 export type ParameterValue = ParameterSettings | readonly ParameterSettings[];
-export type ParameterSettings = Readonly<Record<string, DefinitionValue | readonly string[]>>;
+export type ParameterSettings = Readonly<
+  Record<string, DefinitionValue | DefinitionValues | readonly string[]>
+>;
 
 /** A setting of a plugin, e.g. a shovel. */
 export interface ParameterDefinition {

@@ -5,12 +5,12 @@ import { BindingDefinition, DefinitionValues } from '../config/definitions';
 import { OPTIONS } from '../options.generated';
 import { assertArguments } from './arguments';
 import { assertText } from './entity-name';
-import { DEFAULT_VHOST, QueueType } from './vhost';
+import { IVhost, QueueType, resolveVhost } from './vhost';
 
 /** A route from an exchange to a queue or to another exchange. */
 export interface BindingOptions {
   /** Vhost of the source and the destination. @default '/' */
-  readonly vhost?: string;
+  readonly vhost?: IVhost | string;
   /** A declared exchange, or a built-in one such as `amq.topic`. `amq.rabbitmq.event` needs its plugin. */
   readonly source: string;
   /** A declared queue or exchange. */
@@ -45,7 +45,7 @@ export function bindingDefinition(subject: ErrorSubject, options: BindingOptions
   }
   assertArguments(subject, values, {});
   return {
-    vhost: options.vhost ?? DEFAULT_VHOST,
+    vhost: resolveVhost(subject, options.vhost),
     source: options.source,
     destination: options.destination,
     destination_type: destinationType,

@@ -25,6 +25,7 @@ import { add, key, formatQuotedNames } from './declared-items';
 import { withDefaultQueueType } from './default-queue-type';
 import { exchangeDefinition, ExchangeOptions } from './exchange';
 import { exchangeReferences } from './exchange-references';
+import { assertQueueLimits, renderVhostLimits } from './limits';
 import { Parameters } from './parameters';
 import { needsPcre, patternMatches } from './pattern';
 import { assertPatternLengths } from './pattern-lengths';
@@ -40,6 +41,7 @@ import {
   DEFAULT_VHOST,
   QUEUE_TYPES,
   QueueType,
+  resolveVhost,
   vhostDefinition,
   VhostOptions,
   withDefaultVhost,
@@ -61,7 +63,7 @@ export class DefinitionsBuilder implements Declarations {
       this.assertVhost(subject, vhost);
     },
   );
-  /** The global parameters, and the runtime parameters of imported files. */
+  /** The global parameters, and the runtime parameters other than declared links. */
   public readonly parameters = new Parameters((kind, name) => this.subject(kind, name));
   /** The exchanges, queues and policies of files. */
   public readonly imported = new Set<object>();
@@ -94,7 +96,11 @@ export class DefinitionsBuilder implements Declarations {
 
   /** Adds a vhost, or the options of `/`. @throws ValidationError for a bad option or name, or a repeat */
   public addVhost(name: string, options: VhostOptions = {}): void {
-    this.keepVhost(vhostDefinition(this.subject('vhost', name), name, options));
+    const subject = this.subject('vhost', name);
+    const vhost = vhostDefinition(subject, name, options);
+    const limits = renderVhostLimits(subject, name, options.limits);
+    this.keepVhost(vhost);
+    if (limits !== undefined) this.parameters.keep(limits, []);
   }
 
   /** Adds a checked vhost, as the other `keep` methods do for their kinds. */
@@ -139,7 +145,8 @@ export class DefinitionsBuilder implements Declarations {
     const subject = this.subject('queue', name);
     assertKind(subject, 'options', REQUIRED_OBJECT, options);
     const follows = this.options.defaultQueueType !== undefined;
-    const { type = follows ? this.defaultQueueType(options.vhost ?? DEFAULT_VHOST) : undefined } = options;
+    const { type = follows ? this.defaultQueueType(resolveVhost(subject, options.vhost)) : undefined } =
+      options;
     const queue = queueDefinition(subject, this.host(), name, { ...options, ...omitUndefined({ type }) });
     const alarms = options.alarm === undefined ? [] : [declaredAlarm(subject, queue, options.alarm)];
     this.keepQueue(queue);
@@ -321,7 +328,8 @@ export class DefinitionsBuilder implements Declarations {
       }),
       ...(topicPermissions.length === 0 ? {} : { topic_permissions: topicPermissions }),
     };
-    assertPatternLengths(document, this.version, (kind, name) => this.subject(kind, name));
+    assertPatternLengths(document, this.version, this.subject.bind(this));
+    assertQueueLimits(document, this.subject.bind(this));
     return document;
   }
 
@@ -352,7 +360,8 @@ export class DefinitionsBuilder implements Declarations {
     return new BrokerExchanges(withRequired(this.plugins), this.options.extraLines ?? []);
   }
 
-  private assertVhost(subject: string, vhost: string): void {
+  /** @throws ValidationError unless `vhost` is declared */
+  public assertVhost(subject: string, vhost: string): void {
     if (this.hasVhost(vhost) || isUnresolved(vhost)) return;
     throw new ValidationError(
       subject,

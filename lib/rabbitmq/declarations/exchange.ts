@@ -7,7 +7,7 @@ import { pluginOfExchangeType } from '../service/plugins';
 import { assertArguments } from './arguments';
 import { DeclarationHost } from './declarations';
 import { assertDeclarableName } from './entity-name';
-import { DEFAULT_VHOST } from './vhost';
+import { IVhost, resolveVhost } from './vhost';
 
 /** Types of exchanges, including the types that need a certain version or plugin. */
 export type ExchangeType =
@@ -25,7 +25,7 @@ export type ExchangeType =
 /** Settings of an exchange. */
 export interface ExchangeOptions extends RemovalOptions {
   /** Vhost of the exchange. @default '/' */
-  readonly vhost?: string;
+  readonly vhost?: IVhost | string;
   /** A type of RabbitMQ, or one that a community plugin adds. @default 'direct' */
   readonly type?: ExchangeType | `x-${string}`;
   /** Survives a restart of the broker. @default true */
@@ -53,7 +53,8 @@ export function exchangeDefinition(
   options: ExchangeOptions,
 ): ExchangeDefinition {
   assertOptions(subject, options, OPTIONS.ExchangeOptions);
-  const { vhost = DEFAULT_VHOST, type = 'direct', alternateExchange } = options;
+  const vhost = resolveVhost(subject, options.vhost);
+  const { type = 'direct', alternateExchange } = options;
   assertDeclarableName(subject, 'name', name);
   assertExchangeType(subject, broker, type);
   assertArguments(subject, options.arguments ?? {}, { 'alternate-exchange': 'alternateExchange' });

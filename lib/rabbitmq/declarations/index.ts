@@ -2,9 +2,11 @@ export type { DefinitionValue, DefinitionValues, JsonValue } from '../config/def
 export type { BindingOptions } from './binding';
 export type { Declarations } from './declarations';
 export type { ExchangeOptions, ExchangeType } from './exchange';
+export type { UserLimits, VhostLimits } from './limits';
+export type { OperatorPolicyOptions } from './operator-policy';
 export type { ExactNames, NamePattern } from './pattern';
 export type { PolicyOptions, PolicyScope } from './policy';
 export type { QueueOptions } from './queue';
 export type { QueueAlarm } from './queue-alarm';
 export type { PermissionOptions, TopicPermissionOptions, UserOptions, UserTag } from './user';
-export type { QueueType, VhostOptions } from './vhost';
+export type { IVhost, QueueType, VhostOptions } from './vhost';

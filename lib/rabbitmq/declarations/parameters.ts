@@ -18,7 +18,7 @@ interface ImportedParameter {
   readonly queues: readonly ShovelledQueue[];
 }
 
-/** Collects global parameters, the runtime parameters of imported files, and the secrets within both. */
+/** Collects global parameters, runtime parameters other than declared links, and the secrets within both. */
 export class Parameters {
   private readonly globals = new Map<string, GlobalParameterDefinition>();
   private readonly imported = new Map<string, ImportedParameter>();
@@ -62,7 +62,7 @@ export class Parameters {
       );
   }
 
-  /** Lists the runtime parameters of imported files. */
+  /** Lists the limits of vhosts, the operator policies, and the runtime parameters of imported files. */
   public list(): readonly ParameterDefinition[] {
     return [...this.imported.values()].map(({ parameter }) => parameter);
   }

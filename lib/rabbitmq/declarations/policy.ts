@@ -10,15 +10,15 @@ import { assertEntityName } from './entity-name';
 import { NamePattern, patternText } from './pattern';
 import { GENERATED_PREFIX, isGenerated } from './policy-entries';
 import { POLICY_KEYS, PolicyTarget, policyTargets } from './policy-keys';
-import { DEFAULT_VHOST } from './vhost';
+import { IVhost, resolveVhost } from './vhost';
 
 /** Queues and exchanges that a policy applies to. Single types of queues: from 3.12. */
 export type PolicyScope = 'all' | 'queues' | 'classic_queues' | 'quorum_queues' | 'streams' | 'exchanges';
 
 /** Settings of a policy. */
 export interface PolicyOptions {
-  /** @default '/' */
-  readonly vhost?: string;
+  /** Vhost of the policy. @default '/' */
+  readonly vhost?: IVhost | string;
   /**
    * Queues and exchanges to match: a regular expression such as `^orders\.`, or `{ names: ['jobs.v1'] }`. The
    * expression must mean the same in PCRE and JavaScript.
@@ -58,7 +58,8 @@ export function policyDefinition(
   },
 ): PolicyDefinition {
   assertOptions(subject, options, OPTIONS.PolicyOptions);
-  const { vhost = DEFAULT_VHOST, applyTo = 'all', definition, priority = 0 } = options;
+  const vhost = resolveVhost(subject, options.vhost);
+  const { applyTo = 'all', definition, priority = 0 } = options;
   assertEntityName(subject, 'name', name);
   if (isGenerated(name))
     throw new ValidationError(subject, `name must not begin with "${GENERATED_PREFIX}": choose another name`);

@@ -10,7 +10,7 @@ import { assertArguments } from './arguments';
 import { DeclarationHost } from './declarations';
 import { assertDeclarableName, assertText } from './entity-name';
 import { QueueAlarm } from './queue-alarm';
-import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
+import { IVhost, QUEUE_TYPES, QueueType, resolveVhost } from './vhost';
 
 /**
  * Options of a queue. Each one lists the queue types that support it; other types and versions reject it.
@@ -29,7 +29,7 @@ import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
  */
 export interface QueueOptions extends RemovalOptions {
   /** Vhost of the queue. @default '/' */
-  readonly vhost?: string;
+  readonly vhost?: IVhost | string;
   /**
    * Quorum queues have a replica on every node, classic queues live on one node.
    *
@@ -274,7 +274,7 @@ export function queueDefinition(
     values[argumentOf(option, type)] = rule.render === undefined ? value : rule.render(value);
   }
   assertDeadLettering(subject, options);
-  const vhost = options.vhost ?? DEFAULT_VHOST;
+  const vhost = resolveVhost(subject, options.vhost);
   return { vhost, name, durable, auto_delete: autoDelete, arguments: values, ...removalOf(subject, options) };
 }
 

@@ -1,13 +1,14 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { REQUIRED_OBJECT } from '../../core/model/options/option-kinds';
-import { assertKind, assertOptions } from '../../core/model/options/options';
+import { assertKind, assertOptions, omitUndefined } from '../../core/model/options/options';
 import { assertSecret, ISecret, secretPlaceholder } from '../../core/model/secrets/secret';
 import { secretNameOf } from '../../core/model/secrets/secret-name';
 import { PermissionDefinition, TopicPermissionDefinition, UserDefinition } from '../config/definitions';
 import { OPTIONS } from '../options.generated';
 import { assertEntityName, assertKnownName, assertTag } from './entity-name';
+import { renderUserLimits, UserLimits } from './limits';
 import { assertPattern, NamePattern, patternText } from './pattern';
-import { DEFAULT_VHOST } from './vhost';
+import { IVhost, resolveVhost } from './vhost';
 
 /** Tags that the management plugin knows. Your own authorisation back end may use other tags. */
 export type UserTag = 'administrator' | 'monitoring' | 'policymaker' | 'management' | 'impersonator';
@@ -20,7 +21,7 @@ const TAGS: readonly UserTag[] = ['administrator', 'monitoring', 'policymaker', 
  */
 export interface PermissionOptions {
   /** Vhost in which the permissions apply. @default '/' */
-  readonly vhost?: string;
+  readonly vhost?: IVhost | string;
   /** Names that the user may declare and delete. @default none */
   readonly configure?: NamePattern;
   /** Names that the user may publish to, or make the destination of a binding. @default none */
@@ -35,7 +36,7 @@ export interface PermissionOptions {
  */
 export interface TopicPermissionOptions {
   /** Vhost of the exchange. @default '/' */
-  readonly vhost?: string;
+  readonly vhost?: IVhost | string;
   /** A topic exchange. @default 'amq.topic', which MQTT and STOMP use */
   readonly exchange?: string;
   /** Routing keys that the user may publish with. @default none */
@@ -56,6 +57,8 @@ export interface UserOptions {
   readonly tags?: readonly (UserTag | (string & {}))[];
   /** At most one entry per vhost. @default none: the user can do nothing */
   readonly permissions?: readonly PermissionOptions[];
+  /** Limits of connections and channels. @default none */
+  readonly limits?: UserLimits;
 }
 
 /** Matches no name: names are not empty. */
@@ -89,6 +92,7 @@ export function userDefinition(subject: ErrorSubject, name: string, options: Use
     // No password matches an empty hash.
     ...(passwordless ? { password_hash: '' } : { password: secretPlaceholder(userSecretName(name), 'json') }),
     tags: [...(options.tags ?? [])],
+    ...omitUndefined({ limits: renderUserLimits(subject, options.limits) }),
   };
 }
 
@@ -115,7 +119,7 @@ export function permissionDefinitions(
   const seen = new Set<string>();
   return permissions.map((permission) => {
     assertOptions(subject, permission, OPTIONS.PermissionOptions, 'permissions');
-    const vhost = permission.vhost ?? DEFAULT_VHOST;
+    const vhost = resolveVhost(subject, permission.vhost);
     if (seen.has(vhost)) {
       throw new ValidationError(
         subject,
@@ -146,7 +150,7 @@ export function topicPermissionDefinition(
   assertEntityName(subject, 'exchange', exchange);
   for (const [what, pattern] of Object.entries({ write, read }))
     assertPattern(subject, what, pattern.replace(TOPIC_VARIABLES, '$1'));
-  return { user, vhost: permission.vhost ?? DEFAULT_VHOST, exchange, write, read };
+  return { user, vhost: resolveVhost(subject, permission.vhost), exchange, write, read };
 }
 
 /** Returns the name under which nodes know a user's password. See `secretNameOf`. */

@@ -1,12 +1,13 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { LIMITS } from '../../core/model/input-limits';
-import { assertOptions, omitUndefined } from '../../core/model/options/options';
+import { assertOptions, nameOf, omitUndefined } from '../../core/model/options/options';
 import { assertOneOf } from '../../core/model/options/values';
 import { removalOf, RemovalOptions } from '../../core/model/product/removal-policy';
 import { VhostDefinition } from '../config/definitions';
 import { settingsOf } from '../config/extra-conf';
 import { OPTIONS } from '../options.generated';
 import { assertEntityName, assertTag, assertTextUpTo } from './entity-name';
+import { VhostLimits } from './limits';
 
 /** Types of queues. */
 export type QueueType = 'quorum' | 'classic' | 'stream';
@@ -15,6 +16,17 @@ export const QUEUE_TYPES: readonly QueueType[] = ['quorum', 'classic', 'stream']
 
 /** The vhost that every cluster has. */
 export const DEFAULT_VHOST = '/';
+
+/** The result of `addVhost` or `vhost`. */
+export interface IVhost {
+  readonly kind: 'vhost';
+  readonly name: string;
+}
+
+/** Returns the name of the vhost in an option. @throws ValidationError for anything but a name or handle */
+export function resolveVhost(subject: ErrorSubject, vhost: IVhost | string = DEFAULT_VHOST): string {
+  return nameOf(subject, 'vhost', vhost);
+}
 
 /** Settings of a vhost. */
 export interface VhostOptions extends RemovalOptions {
@@ -27,6 +39,8 @@ export interface VhostOptions extends RemovalOptions {
    * @default the cluster's `defaultQueueType`
    */
   readonly defaultQueueType?: QueueType;
+  /** Limits of connections and queues. @default none */
+  readonly limits?: VhostLimits;
 }
 
 /** Checks a vhost and returns its definition. @throws ValidationError for a bad name, text or type */

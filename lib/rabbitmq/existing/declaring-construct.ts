@@ -2,6 +2,7 @@ import { Construct } from 'constructs';
 import { JsonValue } from '../config/definitions';
 import { BindingOptions } from '../declarations/binding';
 import { ExchangeOptions } from '../declarations/exchange';
+import { OperatorPolicyOptions } from '../declarations/operator-policy';
 import { PolicyOptions } from '../declarations/policy';
 import { QueueOptions } from '../declarations/queue';
 import { UserOptions } from '../declarations/user';
@@ -46,6 +47,14 @@ export abstract class DeclaringConstruct extends Construct {
    */
   public addPolicy(name: string, options: PolicyOptions): Policy {
     return this.declarer.addPolicy(name, options);
+  }
+
+  /**
+   * Declares an operator policy, or replaces one of that name.
+   * @throws ValidationError for a bad name or option
+   */
+  public addOperatorPolicy(name: string, options: OperatorPolicyOptions): Policy {
+    return this.declarer.addOperatorPolicy(name, options);
   }
 
   /**

@@ -110,6 +110,7 @@ export class RabbitMqDeclarations extends DeclaringConstruct {
     this.declarer = new Declarer({
       brokers: this,
       definitions: () => this.definitions,
+      declared: () => this.declared,
       declare: (change) => {
         change(this.definitions);
         this.changes += 1;

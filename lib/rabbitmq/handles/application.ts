@@ -1,3 +1,4 @@
+import { UserLimits, VhostLimits } from '../declarations/limits';
 import { UserOptions } from '../declarations/user';
 import { QueueType, VhostOptions } from '../declarations/vhost';
 import { User } from './user';
@@ -13,7 +14,12 @@ export interface RabbitMqApplicationOptions
    * @default 'quorum', whatever the cluster's default is
    */
   readonly defaultQueueType?: QueueType;
+  /** Limits of the user's connections and channels, and of the vhost's queues. @default none */
+  readonly limits?: RabbitMqApplicationLimits;
 }
+
+/** Limits of an application. */
+export interface RabbitMqApplicationLimits extends UserLimits, Pick<VhostLimits, 'maxQueues'> {}
 
 /** A vhost, and a user with full permissions in it. Both have the application's name. */
 export interface RabbitMqApplication {

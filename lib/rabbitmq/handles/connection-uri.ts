@@ -1,4 +1,4 @@
-import { Annotations, Lazy } from 'cdktf';
+import { Annotations, ITerraformDependable, Lazy } from 'cdktf';
 import { endpointAt, IFrontEnd } from '../../core/listener';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { has } from '../../core/model/options/option-kinds';
@@ -6,12 +6,13 @@ import { problemsIn } from '../../core/model/options/problems';
 import { isUnresolved } from '../../core/model/options/unresolved';
 import { ISecret } from '../../core/model/secrets/secret';
 import { ServedTls } from '../../core/model/tls/tls';
-import { sensitive, uriEncoded } from '../../core/terraform/expressions/client-values';
+import { availableAfter, sensitive, uriEncoded } from '../../core/terraform/expressions/client-values';
 import { mayBeInCertificate, useServerName } from '../../core/tls/verified-endpoint';
 import { percentEncoded } from '../config/amqp-uri';
 import { OfferedTls } from '../links/link-tls';
 import { assertCount } from '../numbers';
 import { DeclarationOwner } from './handle';
+import { IVhost } from '../declarations/vhost';
 
 /** Accepts client connections in front of the brokers, e.g. a `HaproxyPair` or a load balancer. */
 export interface IAmqpFrontEnd extends IFrontEnd {
@@ -24,7 +25,7 @@ export interface ConnectionUriOptions {
   /** Name of the front end's listener. @default 'amqp', or with `tls: true` 'amqps' if 'amqp' is plain */
   readonly listener?: string;
   /** @default the one vhost in which the user has permissions */
-  readonly vhost?: string;
+  readonly vhost?: IVhost | string;
   /**
    * Whether the scheme is `amqps`. Like `connect --tls`, `true` also selects the TLS listener, and uses the
    * certificate's `serverName` as the host. The address stays if you pass it as `host:port`, or if the URI
@@ -42,6 +43,8 @@ export interface ConnectionUriOptions {
 /** Who connects to what. */
 export interface Connection {
   readonly brokers: DeclarationOwner['brokers'];
+  /** The step that creates the user. */
+  readonly declared: ITerraformDependable;
   readonly front: IAmqpFrontEnd | string | undefined;
   readonly options: ConnectionUriOptions;
   /** Undefined for certificate authentication. */
@@ -90,9 +93,8 @@ export function connectionUri(subject: ErrorSubject, given: Connection): string 
   const uri = (): string =>
     `${tls ? 'amqps' : 'amqp'}://${userInfo}${host}/${encodeUriPart(vhost())}${query}`;
   // The validation reports a problem without the stack trace that cdktf would add here.
-  return Lazy.stringValue({
-    produce: () => (problemsIn(vhost).length > 0 ? '' : sensitive(uri())),
-  });
+  const value = Lazy.stringValue({ produce: () => (problemsIn(vhost).length > 0 ? '' : sensitive(uri())) });
+  return availableAfter(given.declared, value);
 }
 
 /** Selects the listener `amqps` for `tls: true`, if the default listener is plain or missing. */

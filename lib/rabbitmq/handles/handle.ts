@@ -1,3 +1,4 @@
+import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { has, kindOf } from '../../core/model/options/option-kinds';
@@ -18,6 +19,8 @@ export interface DeclarationOwner {
   readonly brokers: Construct & IAmqpBrokers;
   /** Returns the declarations, for reading. */
   readonly definitions: () => DefinitionsBuilder;
+  /** Returns the step that applies the declarations. */
+  readonly declared: () => ITerraformDependable;
   /** Makes a change to the declarations. */
   readonly declare: (change: (definitions: DefinitionsBuilder) => void) => void;
   /** Enables a plugin that imported shovels or upstreams need. @default the brokers have it already */

@@ -1,5 +1,9 @@
 export type { DeadLetterOptions } from '../declarations/dead-letters';
-export type { RabbitMqApplication, RabbitMqApplicationOptions } from './application';
+export type {
+  RabbitMqApplication,
+  RabbitMqApplicationLimits,
+  RabbitMqApplicationOptions,
+} from './application';
 export type { ConnectionUriOptions, IAmqpFrontEnd } from './connection-uri';
 export type { Binding, GlobalParameter } from './declarer';
 export type { BindOptions, Exchange } from './destination';

@@ -2,7 +2,7 @@ import { ValidationError } from '../../core/model/errors';
 import { assertOptions } from '../../core/model/options/options';
 import { ISecret } from '../../core/model/secrets/secret';
 import { formatQuotedNames } from '../declarations/declared-items';
-import { DEFAULT_VHOST } from '../declarations/vhost';
+import { DEFAULT_VHOST, resolveVhost } from '../declarations/vhost';
 import { OPTIONS } from '../options.generated';
 import { connectionUri, ConnectionUriOptions, IAmqpFrontEnd } from './connection-uri';
 import { Handle } from './handle';
@@ -39,12 +39,14 @@ export class User extends Handle {
   public connectionUri(front?: IAmqpFrontEnd | string, options: ConnectionUriOptions = {}): string {
     assertOptions(this.subject, options, OPTIONS.ConnectionUriOptions);
     const passwordless = this.owner.definitions().users.isPasswordless(this.name);
+    const wanted = options.vhost === undefined ? undefined : resolveVhost(this.subject, options.vhost);
     return connectionUri(this.subject, {
       brokers: this.owner.brokers,
+      declared: this.owner.declared(),
       front,
       options,
       login: passwordless ? undefined : { user: this.name, password: this.password },
-      vhost: () => this.chooseVhost(options.vhost),
+      vhost: () => this.chooseVhost(wanted),
     });
   }
 

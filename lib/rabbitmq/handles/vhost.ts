@@ -2,17 +2,34 @@ import { ValidationError } from '../../core/model/errors';
 import { REQUIRED_OBJECT } from '../../core/model/options/option-kinds';
 import { assertKind, omitUndefined } from '../../core/model/options/options';
 import { ExchangeOptions } from '../declarations/exchange';
+import { OperatorPolicyOptions, operatorPolicyParameter } from '../declarations/operator-policy';
 import { PolicyOptions } from '../declarations/policy';
 import { QueueOptions } from '../declarations/queue';
 import { Exchange } from './destination';
-import { Handle } from './handle';
+import { DeclarationOwner, Handle } from './handle';
 import { Queue } from './queue';
+import { IVhost, resolveVhost } from '../declarations/vhost';
 
 /** A declared policy. */
 export interface Policy {
   readonly name: string;
   /** Name of its vhost. */
   readonly vhost: string;
+}
+
+/** Declares an operator policy. @throws ValidationError for a bad option, or an undeclared vhost */
+export function declareOperatorPolicy(
+  owner: DeclarationOwner,
+  name: string,
+  options: OperatorPolicyOptions,
+): Policy {
+  const subject = owner.definitions().subject('operator policy', name);
+  const parameter = operatorPolicyParameter(subject, owner.definitions().host(), name, options);
+  owner.declare((definitions) => {
+    definitions.assertVhost(subject, parameter.vhost);
+    definitions.parameters.keep(parameter, []);
+  });
+  return { name, vhost: parameter.vhost };
 }
 
 /** A declared vhost. */
@@ -54,6 +71,14 @@ export class Vhost extends Handle {
     return { name, vhost: this.name };
   }
 
+  /**
+   * Declares an operator policy here.
+   * @throws ValidationError for a bad pattern, a repeated name, or a key that operator policies cannot have
+   */
+  public addOperatorPolicy(name: string, options: Omit<OperatorPolicyOptions, 'vhost'>): Policy {
+    return declareOperatorPolicy(this.owner, name, this.scopeToVhost(options));
+  }
+
   /** Returns a declared queue. @throws ValidationError when there is none */
   public queue(name: string): Queue {
     if (this.owner.definitions().queue(this.name, name) !== undefined)
@@ -73,7 +98,8 @@ export class Vhost extends Handle {
 
   private scopeToVhost<Options extends object>(options: Options): Options & { readonly vhost: string } {
     assertKind(this.subject, 'options', REQUIRED_OBJECT, options);
-    const { vhost = this.name }: { readonly vhost?: string } = options;
+    const { vhost: given = this.name }: { readonly vhost?: IVhost | string } = options;
+    const vhost = resolveVhost(this.subject, given);
     if (vhost === this.name) return { ...options, vhost };
     throw new ValidationError(
       this.subject,

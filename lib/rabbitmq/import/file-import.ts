@@ -4,7 +4,7 @@ import { key } from '../declarations/declared-items';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
 import { exchangeReferences } from '../declarations/exchange-references';
 import { isGenerated } from '../declarations/policy-entries';
-import { DEFAULT_VHOST } from '../declarations/vhost';
+import { DEFAULT_VHOST, resolveVhost } from '../declarations/vhost';
 import { DeclarationOwner } from '../handles/handle';
 import { RabbitMqPlugin } from '../service/plugins';
 import { importPermission, importTopicPermission, importUser, importVhost } from './access';
@@ -39,6 +39,8 @@ interface Rule {
 export class FileImport {
   public readonly report = new Report();
   public readonly lifetimes: KeptLifetimes;
+  /** Vhost of the items that name none. */
+  public readonly vhost: string;
   private readonly without: ExclusionFilter;
   private readonly secrets: FileSecrets;
   private readonly previous: PreviousPolicies;
@@ -53,7 +55,8 @@ export class FileImport {
   ) {
     this.without = new ExclusionFilter(owner.brokers, options.without);
     this.secrets = new FileSecrets(owner.brokers, definitions);
-    this.previous = PreviousPolicies.of(definitions, options.vhost ?? DEFAULT_VHOST, builder.host().version);
+    this.vhost = resolveVhost(owner.brokers, options.vhost);
+    this.previous = PreviousPolicies.of(definitions, this.vhost, builder.host().version);
     this.lifetimes = new KeptLifetimes(builder, this.previous, this.report, options.classicToQuorum ?? true);
   }
 
@@ -80,7 +83,7 @@ export class FileImport {
   /** Warns where the export of one vhost goes elsewhere, or into a vhost with another default type. */
   private warnAboutExportedVhost(): void {
     const { name, queueType } = this.definitions.exportedVhost;
-    const { vhost = DEFAULT_VHOST } = this.options;
+    const { vhost } = this;
     if (typeof name === 'string' && name !== vhost && this.options.vhost === undefined) {
       this.report.warnings.push(
         `the export of vhost "${name}" goes into "/": to keep the name, call addVhost (vhosts in YAML) and pass it as the option vhost`,
@@ -158,9 +161,7 @@ export class FileImport {
     const { noun, field = 'name', kind, isGlobal = false } = rule;
     return problemsIn(() => {
       const name = readStringField(noun, entry, field);
-      const vhost = isGlobal
-        ? ''
-        : readStringField(noun, entry, 'vhost', this.options.vhost ?? DEFAULT_VHOST);
+      const vhost = isGlobal ? '' : readStringField(noun, entry, 'vhost', this.vhost);
       const source = field === 'destination' ? ` to ${JSON.stringify(entry['source'] ?? null)}` : '';
       const label = `${noun} ${JSON.stringify(name)}${source}${isGlobal ? '' : ` in vhost ${JSON.stringify(vhost)}`}`;
       const item = { entry, label, name, vhost, builder, secrets, report, lifetimes, enable };

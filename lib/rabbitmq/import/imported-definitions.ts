@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { ValidationError } from '../../core/model/errors';
 import { defineKindByMember } from '../../core/model/options/option-kinds';
 import { assertKind, assertOptions } from '../../core/model/options/options';
-import { DEFAULT_VHOST } from '../declarations/vhost';
+import { IVhost, resolveVhost } from '../declarations/vhost';
 import { Exchange } from '../handles/destination';
 import { DeclarationOwner } from '../handles/handle';
 import { Queue } from '../handles/queue';
@@ -37,8 +37,8 @@ export interface ImportedDefinitions {
   readonly queues: readonly Queue[];
   /** Returns a vhost. Here and below, the default vhost is that of the import's options, or `/`. */
   vhost(name?: string): Vhost;
-  queue(name: string, vhost?: string): Queue;
-  exchange(name: string, vhost?: string): Exchange;
+  queue(name: string, vhost?: IVhost | string): Queue;
+  exchange(name: string, vhost?: IVhost | string): Exchange;
   user(name: string): User;
 }
 
@@ -83,8 +83,10 @@ export function importDefinitions(
       `is not declared: see the names in ${file}, and leftOut`,
     );
   };
-  const vhost = (name = options.vhost ?? DEFAULT_VHOST): Vhost =>
-    new Vhost(owner, requireDeclared('vhost', name, builder.hasVhost(name)));
+  const vhost = (given: IVhost | string = work.vhost): Vhost => {
+    const name = resolveVhost(brokers, given);
+    return new Vhost(owner, requireDeclared('vhost', name, builder.hasVhost(name)));
+  };
   const queues = builder
     .queueList()
     .slice(queuesBefore)

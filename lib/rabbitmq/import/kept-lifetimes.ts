@@ -205,7 +205,7 @@ export class KeptLifetimes {
     this.taken[level].push(policy);
     this.builder.imported.add(policy);
     if (level === 0) this.builder.keepPolicy(policy);
-    else this.builder.parameters.keep({ vhost, component: OPERATOR_POLICY, name, value: value as never }, []);
+    else this.builder.parameters.keep({ vhost, component: OPERATOR_POLICY, name, value }, []);
   }
 }
 

@@ -1,3 +1,5 @@
+import { IVhost } from '../declarations/vhost';
+
 /** An item of one vhost. A plain name matches the items of that name in all vhosts. */
 export interface NameInVhost {
   /** Name of the item. */
@@ -32,7 +34,7 @@ export interface AddDefinitionsOptions {
   /** Items to exclude, e.g. `{ users: ['guest'] }`. @default none */
   readonly without?: WithoutOptions;
   /** Declared vhost of the items that name none, as in the export of a single vhost. @default '/' */
-  readonly vhost?: string;
+  readonly vhost?: IVhost | string;
   /**
    * Shovels and upstreams that may connect to other brokers, and take their messages. Each such link of the
    * file must be named here or in `without.parameters`. A name alone applies to every vhost.

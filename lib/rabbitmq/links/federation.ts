@@ -8,7 +8,7 @@ import { ParameterDefinition, ParameterSettings, PolicyDefinition } from '../con
 import { ShovelAckMode } from '../config/static-shovels';
 import { assertEntityName, assertKnownName, assertKnownText } from '../declarations/entity-name';
 import { patternMatches } from '../declarations/pattern';
-import { DEFAULT_VHOST } from '../declarations/vhost';
+import { IVhost, resolveVhost } from '../declarations/vhost';
 import { assertCount, MAX_MILLISECONDS } from '../numbers';
 import { OPTIONS } from '../options.generated';
 import { RabbitMqVersion } from '../versions/version';
@@ -22,7 +22,7 @@ export type FederationQueueType = 'classic' | 'quorum';
 /** Settings of an upstream. A policy chooses the exchanges and queues that fetch from it. */
 export interface UpstreamOptions {
   /** Vhost of the exchanges and queues that fetch. @default '/' */
-  readonly vhost?: string;
+  readonly vhost?: IVhost | string;
   /** The upstream cluster. */
   readonly endpoint: LinkEndpoint;
   /** Name of the exchange at the upstream. @default the same name as here */
@@ -110,7 +110,8 @@ export function resolveUpstream(
   options: UpstreamOptions,
 ): Upstream {
   assertOptions(subject, options, UPSTREAM_OPTIONS);
-  const { vhost = DEFAULT_VHOST, endpoint, exchange, queue, maxHops = 1 } = options;
+  const vhost = resolveVhost(subject, options.vhost);
+  const { endpoint, exchange, queue, maxHops = 1 } = options;
   assertKnownName(subject, 'name', name);
   assertKnownName(subject, 'vhost', vhost);
   assertElsewhere(subject, cluster, vhost, endpoint);
@@ -153,8 +154,9 @@ export function resolveUpstreamSet(
   subject: ErrorSubject,
   name: string,
   upstreams: readonly string[],
-  vhost: string = DEFAULT_VHOST,
+  within: IVhost | string | undefined,
 ): UpstreamSet {
+  const vhost = resolveVhost(subject, within);
   assertKind(subject, 'upstreams', { ...LIST, required: true }, upstreams);
   assertEntityName(subject, 'name', name);
   assertEntityName(subject, 'vhost', vhost);

@@ -4,7 +4,7 @@ import { withTokenFlag } from '../../core/model/options/option-tokens';
 import { assertOptions } from '../../core/model/options/options';
 import { secretNameOf } from '../../core/model/secrets/secret-name';
 import { PolicyDefinition } from '../config/definitions';
-import { DEFAULT_VHOST } from '../declarations/vhost';
+import { DEFAULT_VHOST, IVhost } from '../declarations/vhost';
 import { OPTIONS } from '../options.generated';
 import { NodeAdditions } from '../service/node-configuration';
 import { RabbitMqPlugin } from '../service/plugins';
@@ -116,7 +116,7 @@ export class ClusterLinks implements LinkGraph {
     return { name, vhost: upstream.vhost };
   }
 
-  public addUpstreamSet(name: string, upstreams: readonly string[], vhost?: string): Link {
+  public addUpstreamSet(name: string, upstreams: readonly string[], vhost?: IVhost | string): Link {
     const subject = this.subject('upstream set', name);
     const set = resolveUpstreamSet(subject, name, upstreams, vhost);
     add(subject, this.sets, linkName(set.vhost, name), set);

@@ -6,7 +6,7 @@ import { ParameterDefinition, QueueDefinition } from '../config/definitions';
 import { ShovelAckMode, StaticShovelResource } from '../config/static-shovels';
 import { assertEntityName, assertKnownName, assertText } from '../declarations/entity-name';
 import { ShovelSide, shovelWait } from '../declarations/shovel-wait';
-import { DEFAULT_VHOST } from '../declarations/vhost';
+import { DEFAULT_VHOST, IVhost, resolveVhost } from '../declarations/vhost';
 import { assertCount } from '../numbers';
 import { OPTIONS } from '../options.generated';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
@@ -64,7 +64,7 @@ export interface StaticShovelOptions {
 /** Settings of a dynamic shovel. */
 export interface ShovelOptions extends StaticShovelOptions {
   /** Vhost of the shovel, and of each end without an endpoint. @default '/' */
-  readonly vhost?: string;
+  readonly vhost?: IVhost | string;
   /**
    * Number of messages after which the shovel deletes itself. `queue-length` is the number at its start. The
    * next import of definitions brings the shovel back, so remove it from the stack when it is done.
@@ -91,8 +91,9 @@ interface ResolvedSource extends ResolvedEnd {
 }
 
 /** A checked shovel. */
-export interface Shovel extends Required<Omit<ShovelOptions, 'source' | 'destination'>> {
+export interface Shovel extends Required<Omit<ShovelOptions, 'source' | 'destination' | 'vhost'>> {
   readonly name: string;
+  readonly vhost: string;
   readonly subject: ErrorSubject;
   readonly source: ResolvedSource;
   readonly destination: ResolvedEnd;
@@ -120,7 +121,8 @@ export function resolveShovel(
   options: ShovelOptions,
   kind = 'shovel',
 ): Shovel {
-  const { vhost = DEFAULT_VHOST, ackMode = 'on-confirm', deleteAfter = 'never' } = options;
+  const vhost = resolveVhost(subject, options.vhost);
+  const { ackMode = 'on-confirm', deleteAfter = 'never' } = options;
   assertKnownName(subject, 'name', name);
   assertKnownName(subject, 'vhost', vhost);
   assertOneOf(subject, 'ackMode', ackMode, ACK_MODES);

@@ -222,7 +222,7 @@ import(Definitions, Nodes) ->
   set_target_size(Least),
   Deadline = erlang:monotonic_time(second) + 120,
   retry(Deadline, fun() -> [too_few || not rabbit_nodes:reached_target_cluster_size()] end),
-  Imported = try around_import(Definitions, fun() -> import_shovels_last(Definitions) end) catch _:Why -> Why end,
+  Imported = try around_import(Definitions, fun() -> import_in_order(Definitions) end) catch _:Why -> Why end,
   Reached = rabbit_nodes:reached_target_cluster_size(),
   set_target_size(length(Nodes)),
   case Imported of
@@ -231,15 +231,16 @@ import(Definitions, Nodes) ->
     _ -> fail(1, "~ts", [reason(Imported)])
   end.
 
-%% A broker imports parameters before queues. A shovel would create its queues first, with the default type.
--spec import_shovels_last(rabbitmq_items:definitions()) -> term().
-import_shovels_last(Definitions) ->
-  {Shovels, Others} = lists:partition(fun(#{<<"component">> := Component}) -> Component =:= <<"shovel">> end,
-    maps:get(<<"parameters">>, Definitions, [])),
-  case rabbit_definitions:import_parsed(Definitions#{<<"parameters">> => Others}) of
-    ok when Shovels =/= [] -> rabbit_definitions:import_parsed(#{<<"parameters">> => Shovels});
-    Result -> Result
-  end.
+%% A broker checks new queues against the previous limit of their vhost, so limits come first.
+%% It imports parameters before queues. A shovel would create its queues with the default type, so it comes last.
+-spec import_in_order(rabbitmq_items:definitions()) -> term().
+import_in_order(Definitions) ->
+  Parameters = maps:get(<<"parameters">>, Definitions, []),
+  Select = fun(Wanted) -> [Each || #{<<"component">> := Component} = Each <- Parameters, Component =:= Wanted] end,
+  {Limits, Shovels} = {Select(<<"vhost-limits">>), Select(<<"shovel">>)},
+  Parts = [(maps:with([<<"vhosts">>], Definitions))#{<<"parameters">> => Limits} || Limits =/= []] ++
+    [Definitions#{<<"parameters">> => Parameters -- Shovels}] ++ [#{<<"parameters">> => Shovels} || Shovels =/= []],
+  lists:foldl(fun(Part, ok) -> rabbit_definitions:import_parsed(Part); (_, Error) -> Error end, ok, Parts).
 
 -spec set_target_size(pos_integer()) -> ok.
 set_target_size(Size) ->

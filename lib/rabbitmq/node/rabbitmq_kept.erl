@@ -117,10 +117,8 @@ describe(Id, Fields, Code) ->
 
 -spec format_code(rabbitmq_items:id(), fields(), fields()) -> unicode:chardata().
 format_code({Kind, #{<<"name">> := Name}}, Fields, Code) ->
-  {Place, Option} = case Kind of
-    <<"policies">> -> {["policy ", Name], fun(<<"apply-to">>) -> "applyTo"; (Key) -> Key end};
-    _ -> {["operator policy ", Name, " of the imported definitions"], fun(Key) -> show(Key) end}
-  end,
+  Place = [["operator " || Kind =/= <<"policies">>], "policy ", Name],
+  Option = fun(<<"apply-to">>) -> "applyTo"; (Key) -> Key end,
   Body = to_body(Fields),
   Options = [[Option(Key), ": ", show(maps:get(Key, Body))] || Key <- list_changes(Body, to_body(Code))],
   case has_definition(Fields) of

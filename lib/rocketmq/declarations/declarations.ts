@@ -72,6 +72,10 @@ export class RocketMqDeclarations {
     this.topics.set(name, topic);
   }
 
+  public listTopicNames(): readonly string[] {
+    return [...this.topics.keys()];
+  }
+
   public addConsumerGroup(name: string, options: RocketMqConsumerGroupOptions): void {
     this.assertNew('consumer group', name, this.consumerGroups);
     this.consumerGroups.set(name, consumerGroupDeclaration(this.subject, name, options));

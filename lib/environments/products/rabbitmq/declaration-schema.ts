@@ -53,6 +53,15 @@ const POLICY = section(
   { pattern: "write a regular expression, e.g. '^orders'", definition: 'write e.g. { max-length: 100000 }' },
 );
 
+const OPERATOR_POLICY = section({
+  ...PLAIN.OperatorPolicyOptions,
+  name,
+  definition: explain(
+    'Keys and values as in `rabbitmqctl set_operator_policy`, e.g. `max-length`.',
+    properties,
+  ),
+});
+
 export const DECLARATIONS = {
   definitions: v.optional(
     explain(
@@ -64,6 +73,12 @@ export const DECLARATIONS = {
     explain(
       'Policies by name. A change needs no restart.',
       v.record(text, POLICY, 'must be a map of policies by name'),
+    ),
+  ),
+  operatorPolicies: v.optional(
+    explain(
+      'Operator policies by name. They cap what the arguments and policies of queues ask for.',
+      v.record(text, OPERATOR_POLICY, 'must be a map of operator policies by name'),
     ),
   ),
   vhosts: byName('Vhosts by name.', PLAIN.VhostOptions),

@@ -30,7 +30,9 @@ export function addDeclarations(
   for (const plugin of own.plugins ?? []) cluster.addPlugin(plugin as RabbitMqPlugin);
   for (const [name, options] of Object.entries(vhosts)) cluster.addVhost(name, options);
   // The other applications follow the users, because the order of the users shows in the diff.
-  const used = new Set(listVhostReferences({ ...own, policies: {} }).map(({ vhost }) => vhost));
+  const used = new Set(
+    listVhostReferences({ ...own, policies: {}, operatorPolicies: {} }).map(({ vhost }) => vhost),
+  );
   const early = applications.filter((name) => used.has(name));
   addApplications(site, cluster, early, applicationOptions);
   // An import may refer to these exchanges and queues, and others may be in the vhosts that it adds.
@@ -55,6 +57,8 @@ export function addDeclarations(
   );
   for (const [key, { name = key, pattern, definition, ...options }] of Object.entries(policies))
     cluster.addPolicy(name, { pattern, definition, ...omitUndefined(options) });
+  for (const [key, { name = key, ...options }] of Object.entries(own.operatorPolicies ?? {}))
+    cluster.addOperatorPolicy(name, options);
   if (cluster instanceof RabbitMqCluster) {
     for (const [name, options] of Object.entries(own.shovels ?? {})) cluster.addShovel(name, options);
     for (const [name, options] of Object.entries(own.staticShovels ?? {}))
