@@ -16,6 +16,8 @@ export const KAFKA: Product<KafkaVersion> = {
   title: 'Kafka',
   defaultVersion: KafkaVersion.V4_4,
   readyTimeoutSeconds: 300,
+  storageSettings:
+    'process.roles|node.id|controller.quorum.(voters|bootstrap)|(metadata.)?log.dir|remote.log',
   endpoint: { port: KAFKA_PORTS.clients },
   clients: [{ name: 'broker', port: FORWARDED_PORTS_ABOVE, reach: 'each' }],
   commands: kafkaCommands,

@@ -13,6 +13,7 @@ export const RABBITMQ = {
   title: 'RabbitMQ',
   defaultVersion: RabbitMqVersion.V4_3,
   readyTimeoutSeconds: 180,
+  storageSettings: 'classic_queue.default_version|queue_index_embed|msg_store_index|(raft|stream).data_dir',
   endpoint: { port: AMQP.port },
   clients: [
     { name: 'amqp', port: AMQP.port, reach: 'any', protocol: 'amqp' },

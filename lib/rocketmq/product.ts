@@ -13,6 +13,8 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
   title: 'RocketMQ',
   defaultVersion: RocketMqVersion.V5_5,
   readyTimeoutSeconds: 300,
+  storageSettings:
+    'enableControllerMode|brokerRole|brokerId|storeType|storePath|mappedFileSize|configManagerVersion',
   endpoint: { port: ROCKETMQ_PORTS.grpcProxy },
   clients: [
     { name: 'grpc', port: ROCKETMQ_PORTS.grpcProxy, reach: 'any' },

@@ -16,6 +16,7 @@ export const VALKEY: Product<ValkeyVersion> = {
   title: 'Valkey',
   defaultVersion: ValkeyVersion.V9_1,
   readyTimeoutSeconds: 300,
+  storageSettings: 'append(only|filename|dirname)|databases|loadmodule',
   // The endpoint has the sentinels' ports, since clients ask them first.
   endpoint: { port: sentinel.plain, tlsPort: sentinel.tls },
   clients: [{ name: 'primary', port: server.plain, tlsPort: server.tls, reach: 'leader' }],

@@ -15,6 +15,7 @@ export const ZOOKEEPER: Product<ZooKeeperVersion> = {
   title: 'ZooKeeper',
   defaultVersion: ZooKeeperVersion.V3_10,
   readyTimeoutSeconds: 180,
+  storageSettings: 'data(Log)?Dir|(zookeeper.)?(snapshot.compression|extendedTypesEnabled)',
   endpoint: { port: ZOOKEEPER_PORTS.clients },
   clients: [{ name: 'zookeeper', port: ZOOKEEPER_PORTS.clients, reach: 'any' }],
   commands: () => ({

@@ -31,6 +31,8 @@ export interface NewContainer {
   readonly place: Place;
   readonly settings: ContainerSettings;
   readonly copies: readonly FileCopy[];
+  /** See `restoreFiles`. @default `copies` has all files */
+  readonly previousFiles?: Buffer | undefined;
 }
 
 /**
@@ -41,7 +43,7 @@ export async function createContainer(
   engine: Engine,
   group: AgentGroup,
   host: DeclaredHost,
-  { name, place, settings, copies }: NewContainer,
+  { name, place, settings, copies, previousFiles }: NewContainer,
 ): Promise<void> {
   const labels = { ...group.labels, [GROUP_LABEL]: group.name, [HOST_LABEL]: host.name };
   await engine.require(
@@ -65,9 +67,15 @@ export async function createContainer(
     'the container cannot be created',
   );
   await copyInto(engine, name, copies);
+  if (previousFiles !== undefined) await restoreFiles(engine, name, previousFiles);
   await atItsAddress(engine, group, host, () =>
     engine.require(['start', name], 'the container does not start'),
   );
+}
+
+/** Unpacks an archive of `/etc/brokers`. The next start deletes the files that its manifest does not list. */
+export async function restoreFiles(engine: Engine, name: string, input: Buffer): Promise<void> {
+  await engine.require(['cp', '-', `${name}:/etc`], 'its previous files cannot be restored', { input });
 }
 
 /** Repeats the proxy variables of an image as options. `DockerCommand` unsets all that no option sets. */

@@ -1,5 +1,5 @@
 import { BUNDLE_PATH, bundleOf, UNPACK_PATH } from '../../core/node/bundle';
-import { SETTINGS_LABEL, differingSettings } from '../../core/node/container-options';
+import { ContainerSettings, SETTINGS_LABEL, differingSettings } from '../../core/node/container-options';
 import { AgentError } from '../../rollout/agent/agent-error';
 import { Engine, engineReason } from '../../rollout/agent/engine/engine';
 import { FileCopy } from '../../rollout/agent/files/copies';
@@ -9,9 +9,17 @@ import { DeclaredHost, DeclaredService } from '../../rollout/agent/request';
 import { mayChangeImage } from '../../rollout/agent/service/change-checks';
 import { ContainerService } from '../../rollout/agent/service/container-service';
 import { otherMainService } from '../../rollout/agent/service/main-service';
+import { StateCopy } from '../../rollout/agent/service/previous-state';
 import { ReadyTimeout } from '../../rollout/agent/service/ready-timeout';
 import { ServiceState } from '../../rollout/rules/control';
-import { assertContainerExists, createContainer, removeContainer, stopContainer, valueOf } from './container';
+import {
+  assertContainerExists,
+  createContainer,
+  removeContainer,
+  restoreFiles,
+  stopContainer,
+  valueOf,
+} from './container';
 import { containerName } from './container-name';
 import { dockerData } from './docker-data';
 import { HostNetwork, PLACE } from './host-network';
@@ -72,10 +80,34 @@ export class DockerService extends ContainerService {
   }
 
   public override replace(): Promise<void> {
-    return this.turns.take(() => this.recreate());
+    return this.turns.take(() =>
+      this.recreate(this.declared.settings, this.firstFiles(this.delivered, this.secrets)),
+    );
   }
 
-  private async recreate(): Promise<void> {
+  /** Keeps the copy in this process, because a new container has none of the files. They are all text. */
+  protected override async copyState(): Promise<StateCopy> {
+    const { engine, container } = this;
+    const text = await engine.require(['cp', `${container}:/etc/brokers`, '-'], 'its files cannot be copied');
+    const label = (await engine.inspect(container, valueOf(SETTINGS_LABEL))) ?? '';
+    const restore = async (): Promise<void> => {
+      const archive = Buffer.from(text);
+      if (differingSettings(label, this.declared.settings).length > 0) {
+        const settings = JSON.parse(label) as ContainerSettings;
+        return this.turns.take(() => this.recreate(settings, this.firstFiles([], []), archive));
+      }
+      await this.stop();
+      await restoreFiles(engine, container, archive);
+      return this.restart();
+    };
+    return { text, restore, discard: () => Promise.resolve() };
+  }
+
+  private async recreate(
+    settings: ContainerSettings,
+    copies: readonly FileCopy[],
+    previousFiles?: Buffer,
+  ): Promise<void> {
     await removeContainer(this.engine, this.container, this.declared.settings.stopTimeoutSeconds);
     this.startup.reset();
     await this.network.provide();
@@ -83,8 +115,9 @@ export class DockerService extends ContainerService {
     await createContainer(this.engine, this.group, this.host, {
       name: this.container,
       place: networkOf === undefined ? 'host' : { networkOf },
-      settings: this.declared.settings,
-      copies: this.firstFiles(),
+      settings,
+      copies,
+      previousFiles,
     });
     // Services of a host write one file with host names, which the engine lets them share.
     if (networkOf !== undefined) await this.startup.awaitStart();
@@ -94,13 +127,13 @@ export class DockerService extends ContainerService {
     await stopContainer(this.engine, this.container, this.declared.settings.stopTimeoutSeconds);
   }
 
-  private firstFiles(): readonly FileCopy[] {
-    const bundled = [...this.scripts, ...this.delivered].filter(({ to }) => to !== UNPACK_PATH);
+  private firstFiles(files: readonly FileCopy[], secrets: readonly FileCopy[]): readonly FileCopy[] {
+    const bundled = [...this.scripts, ...files].filter(({ to }) => to !== UNPACK_PATH);
     const bundle = bundleOf(bundled.map(({ to, text }) => ({ path: to, text })));
     return [
       ...this.scripts.filter(({ to }) => to === UNPACK_PATH),
       { to: BUNDLE_PATH, text: bundle, mode: 0o644 },
-      ...this.secrets,
+      ...secrets,
     ];
   }
 }

@@ -112,6 +112,17 @@ export class MachineEngine extends Engine {
     return this.machine.attach?.(commandLine(...words), hasTerminal) ?? super.attach(container, command);
   }
 
+  public override async countRestarts(container: string): Promise<number> {
+    const command = commandLine(
+      'systemctl',
+      'show',
+      '--value',
+      '--property=NRestarts',
+      `${container}.service`,
+    );
+    return Number((await this.machine.exec(command)).stdout);
+  }
+
   /** Does nothing to a unit that systemd has started again by itself. */
   public override async revive(container: string): Promise<void> {
     const { code, stderr } = await this.machine.exec(`systemctl start ${shellQuote(`${container}.service`)}`);

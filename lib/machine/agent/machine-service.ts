@@ -3,6 +3,7 @@ import { HOST_DIRECTORY, serviceFolder } from '../../core/node/machine-folders';
 import { ContainerState } from '../../rollout/agent/engine/engine';
 import { CLUSTER_ID_SCRIPT, DataFolder, dataFoldersOf } from '../../rollout/agent/files/data-folder';
 import { ContainerService } from '../../rollout/agent/service/container-service';
+import { StateCopy } from '../../rollout/agent/service/previous-state';
 import { ServiceState } from '../../rollout/rules/control';
 import { commandLine, DELIVERY_SECONDS, scriptCommand } from './commands';
 import { MachineAgentService } from './machine';
@@ -107,6 +108,25 @@ export class MachineService extends ContainerService {
     }));
     this.startup.reset();
     await this.host.renew(this.container, copies);
+  }
+
+  protected override async copyState(): Promise<StateCopy> {
+    const { folder, storageSettings = '', settings } = this.service;
+    const seconds = settings.stopTimeoutSeconds + RESTART_MARGIN_SECONDS;
+    const run = (action: string, failure: string): Promise<string> => {
+      const args = [action, this.container, serviceFolder('/etc/brokers', folder), storageSettings];
+      return this.host.require(scriptCommand('machine-previous', ...args), failure, seconds);
+    };
+    return {
+      text: await run('keep', 'its files cannot be copied'),
+      restore: async () => {
+        this.startup.reset();
+        await run('restore', 'its previous files cannot be restored');
+      },
+      discard: async () => {
+        await run('discard', 'the copy stays until the next boot').catch(() => undefined);
+      },
+    };
   }
 
   public override async stop(): Promise<void> {

@@ -47,7 +47,10 @@ export async function changeHost(
 ): Promise<HostChange> {
   await haltIfCancelled();
   const steps: Step[] = [];
-  for (const target of own) steps.push(await prepare(run, target));
+  for (const target of own) {
+    if (isReliedOn(target)) await run.rollBack?.keep(target);
+    steps.push(await prepare(run, target));
+  }
   const stopping = listStopping(steps);
   if (run.restartsDrained !== true) await assertInService(run, stopping);
   if (stopping.length > 0) await beforeStop();
@@ -146,10 +149,15 @@ async function act(run: Run, { target, effect, reasons }: Step): Promise<void> {
     }
     case 'restart':
       run.io.print(`${target.label}: restarting (${reason})`);
-      await ask(target, (service) => service.restart());
-      return;
+      return start(run, target, () => ask(target, (service) => service.restart()));
     case 'replace':
-      await ask(target, (service) => service.replace());
-      run.io.print(`${target.label}: ${describeReplacement(target.state, reasons)}`);
+      return start(run, target, async () => {
+        await ask(target, (service) => service.replace());
+        run.io.print(`${target.label}: ${describeReplacement(target.state, reasons)}`);
+      });
   }
+}
+
+function start({ rollBack }: Run, target: Target, restart: () => Promise<void>): Promise<void> {
+  return rollBack === undefined ? restart() : rollBack.restart(target, restart);
 }

@@ -128,6 +128,16 @@ export interface IDataControl {
   forget(): Promise<void>;
 }
 
+/** The files and container settings that a service had before a change. */
+export interface IPreviousState {
+  /** Counts how often the software has exited since its restart. */
+  countExits(): Promise<number>;
+  /** Stops the software, and starts it in this state. Does not wait until it is healthy. */
+  restore(): Promise<void>;
+  /** Deletes the copy. Never throws. */
+  discard(): Promise<void>;
+}
+
 /** One service on one host. A failing call throws `RollOutError`, to which the rules add the host's name. */
 export interface IServiceControl {
   readonly name: string;
@@ -151,6 +161,12 @@ export interface IServiceControl {
    * @returns lines on how a new image behaves differently, or an empty string
    */
   check(): Promise<string>;
+
+  /**
+   * Copies its state before `put` or `replace`. Returns undefined if the change restarts nothing, and if there
+   * is no safe way back: after an upgrade, or a change that may rewrite data.
+   */
+  keepPrevious?(): Promise<IPreviousState | undefined>;
 
   /**
    * Installs files, scripts and secrets in the running container, and returns the changes.

@@ -137,6 +137,7 @@ export async function pollUntilHealthy(
       if (last) return deadline.explain(problem.sentence);
       if (target.service.fault?.isOutOfService === true) return problem.sentence;
       states.set(target, problem);
+      if (asked > 1 || problem.isDown) await run.rollBack?.check(target, problem.isDown && problem.sentence);
       const starting = `${target.host}: starting`;
       report(isStarting(target, problem) ? { reason: starting, sentence: starting } : problem);
       // A command that does not reach the host ends early.

@@ -3,6 +3,7 @@ import { RollOutError } from './control';
 import { TargetWithState, needsStop } from './missing-services';
 import { nextHost } from './order';
 import { awaitAndListProblems, notHealthyError } from './readiness';
+import { RollBack } from './roll-back';
 import { ServiceStates } from './service-states';
 import { Run, Target, ask, hostsOf, isServer, verify } from './targets';
 
@@ -10,6 +11,8 @@ import { Run, Target, ask, hostsOf, isServer, verify } from './targets';
 export class RollOver {
   /** Why unhealthy services could not reload their files. The other hosts were changed all the same. */
   public readonly failures: string[] = [];
+  private readonly run: Run;
+  private readonly rollBack: RollBack;
   private readonly states = new ServiceStates<TargetWithState>();
   /** The services that record their new files as applied once they are healthy. */
   private readonly unconfirmed = new Set<TargetWithState>();
@@ -24,11 +27,13 @@ export class RollOver {
    * @param unhealthy the running services that are unhealthy themselves
    */
   public constructor(
-    private readonly run: Run,
+    run: Run,
     private readonly all: readonly TargetWithState[],
     private readonly changing: readonly TargetWithState[],
     unhealthy: readonly Target[],
   ) {
+    this.rollBack = new RollBack(run.io);
+    this.run = { ...run, rollBack: this.rollBack };
     const servers = all.filter((target) => isServer(target) && unhealthy.includes(target));
     const hosts = hostsOf(changing);
     this.states.set(
@@ -50,19 +55,31 @@ export class RollOver {
     await this.awaitCreated(created);
     const pendingHosts = new Set(hostsOf(this.changing));
     let hasStopped = false;
-    while (pendingHosts.size > 0) {
-      const host = await nextHost(this.run, this.all, [...pendingHosts], (each) => this.rateSeverity(each));
-      pendingHosts.delete(host);
-      try {
-        const change = await this.change(host);
-        hasStopped ||= change.hasStopped;
-        await this.awaitChange(host, change);
-      } finally {
-        await this.run.group.plannedStops?.end(host);
+    try {
+      while (pendingHosts.size > 0) {
+        const host = await nextHost(this.run, this.all, [...pendingHosts], (each) => this.rateSeverity(each));
+        pendingHosts.delete(host);
+        await this.rollBack.failAfter(async () => {
+          hasStopped = (await this.changeAndAwait(host)) || hasStopped;
+        });
       }
-      await this.awaitDeferred();
+    } finally {
+      await this.rollBack.discard();
     }
     return hasStopped;
+  }
+
+  /** @returns whether something was stopped */
+  private async changeAndAwait(host: string): Promise<boolean> {
+    let change: HostChange;
+    try {
+      change = await this.change(host);
+      await this.awaitChange(host, change);
+    } finally {
+      await this.run.group.plannedStops?.end(host);
+    }
+    await this.awaitDeferred();
+    return change.hasStopped;
   }
 
   /** Postpones the services that were down, unless a stop is known to follow. */
@@ -149,6 +166,7 @@ export class RollOver {
     if (problems.length === 0) {
       await verify(services, 'listeners');
       await this.confirm(services);
+      await this.rollBack.discard(services);
     } else if (this.states.has('broken')) this.defer(services);
     else throw notHealthyError(this.run, [...(await this.listProblemsOfDeferred()), ...problems]);
   }

@@ -12,6 +12,18 @@ export interface Run {
   readonly countsAlarms?: boolean;
   /** Whether a host is restarted even if an operator has taken it out of service. @default false */
   readonly restartsDrained?: boolean;
+  /** @default a service that crashes after its change stays as it is */
+  readonly rollBack?: IRollBack;
+}
+
+/** Returns a service to its previous state if it does not start after a change. */
+export interface IRollBack {
+  /** Call it before `target` is changed. */
+  keep(target: Target): Promise<void>;
+  /** Runs `start`, and rolls `target` back if that fails because it is down. */
+  restart(target: Target, start: () => Promise<void>): Promise<void>;
+  /** Rolls the unhealthy `target` back if it exits repeatedly. @param whyDown undefined while it runs */
+  check(target: Target, whyDown: string | undefined): Promise<void>;
 }
 
 /** A service with the host that it runs on. */

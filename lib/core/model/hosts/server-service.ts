@@ -33,7 +33,7 @@ export interface Server extends Omit<
 
 /** Describes the container of a server, which keeps its data in `/var/lib/KIND`. */
 export function serverService(
-  { kind, title }: Pick<Product, 'kind' | 'title'>,
+  { kind, title, storageSettings }: Pick<Product, 'kind' | 'title' | 'storageSettings'>,
   { version, openFiles }: { readonly version: SoftwareVersion; readonly openFiles?: number | undefined },
   { name = kind, software, arguments: args = [], healthCheck, ...server }: Server,
 ): ServiceSpec {
@@ -59,7 +59,7 @@ export function serverService(
     capabilities: SWITCHING_USER,
     volumes: [{ name: 'data', mountPath: `/var/lib/${kind}` }],
     healthCheck: { command, intervalSeconds, timeoutSeconds, retries, startPeriodSeconds },
-    ...omitUndefined({ openFiles }),
+    ...omitUndefined({ openFiles, storageSettings }),
     ...server,
   };
 }

@@ -54,6 +54,13 @@ export interface Product<Version extends SoftwareVersion = SoftwareVersion> {
   readonly defaultVersion: Version;
   /** Default of the option `readyTimeoutSeconds`. */
   readonly readyTimeoutSeconds: number;
+  /**
+   * Matches the beginning of the configuration lines that decide how a server stores its data. A server that
+   * crashes after one has changed may have rewritten its data, so it is not rolled back. The expression must
+   * mean the same to `grep -E` and JavaScript.
+   * @default no line does
+   */
+  readonly storageSettings?: string;
   /** Port of `endpoints`. */
   readonly endpoint: Pick<ClientPort, 'port' | 'tlsPort'>;
   /** Ports of `listeners()`. */

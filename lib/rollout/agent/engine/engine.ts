@@ -215,6 +215,11 @@ export abstract class Engine {
     return (await this.observe(host, failures)).reason;
   }
 
+  /** Counts how often `container` has exited and started again since a command started it. */
+  public async countRestarts(container: string): Promise<number> {
+    return Number((await this.inspect(container, '{{.RestartCount}}')) ?? 0);
+  }
+
   /** Returns the state of container `host`. @throws AgentError when the engine does not answer */
   public async observe(host: string, failures: readonly FailurePattern[] = []): Promise<ContainerState> {
     const format =
