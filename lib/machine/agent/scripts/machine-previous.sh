@@ -5,7 +5,7 @@
 #   discard CONTAINER
 # FOLDER is the container's /etc/brokers on this machine.
 set -eu
-unit=$2.service copy=/run/brokers-previous/$2 folder=${3:-}
+unit=$2.service copy=/run/brokers-previous-$2 folder=${3:-}
 umask 077
 
 case $1 in
