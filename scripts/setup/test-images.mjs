@@ -68,6 +68,14 @@ export function providePromtool() {
   return provideOwnImage('test images', { name, directory, suite: 'forky', expected: '10 s' });
 }
 
+/** Builds an image with a directory server. Resolves to its name. */
+export async function provideLoginServer() {
+  const name = 'cdktf-brokers-test/login-server:trixie';
+  const directory = join(ROOT, 'test/parsers/login-server-image');
+  await provideOwnImage('test images', { name, directory, expected: '10 s' });
+  return name;
+}
+
 /** Builds the test images that are missing or out of date. */
 export async function provideTestImages() {
   const provide = (image) => provideOwnImage('test images', image);

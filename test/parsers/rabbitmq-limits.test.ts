@@ -4,7 +4,6 @@ import { UserLimits, VhostLimits } from '../../lib/rabbitmq/declarations/limits'
 import { operatorPolicyParameter } from '../../lib/rabbitmq/declarations/operator-policy';
 import { managedDeclarations } from '../../lib/rabbitmq/existing/managed-declarations';
 import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
-import { eventually } from '../../scripts/command';
 import { ADMINISTRATOR } from './rabbitmq-broker';
 import { broker, call, clearRecords, deploy, findDrift, STACKS, startBroker } from './rabbitmq-stacks';
 
@@ -44,10 +43,9 @@ describe.each(STACKS)('the stack %s', (stack) => {
       JSON.stringify({ durable: true, arguments: { 'x-queue-type': type } }),
     );
   const expectEffective = (queue: string, expected: object) =>
-    eventually(`${queue} has ${JSON.stringify(expected)}`, 30, async () => {
-      const { text } = await broker.api('GET', `queues/${name}/${queue}`);
-      expect(JSON.parse(text)).toHaveProperty('effective_policy_definition', expected);
-    });
+    expect
+      .poll(() => call('GET', `queues/${name}/${queue}`), { timeout: 60_000, interval: 500 })
+      .toHaveProperty('effective_policy_definition', expected);
 
   beforeAll(() => clearRecords());
 

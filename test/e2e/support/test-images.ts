@@ -26,6 +26,11 @@ export async function provideRustCoreutilsBroker(): Promise<string> {
   return images.provideRustCoreutilsBroker();
 }
 
+/** Builds the image with a directory server, and resolves to its name. */
+export async function provideLoginServer(): Promise<string> {
+  return (await load<{ provideLoginServer(): Promise<string> }>('test-images')).provideLoginServer();
+}
+
 /** Makes the image of another release series available on the Docker engine, and resolves to its name. */
 export async function provideSeries(series: string, kind = 'rabbitmq'): Promise<string> {
   const images = await load<{ provideSeries(kind: string, series: string): Promise<string> }>('images');
