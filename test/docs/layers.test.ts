@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { sectionsOf, textFiles } from './repository';
 
 /** A row of the table of layers in architecture.md. */
@@ -17,6 +17,7 @@ interface Import {
 }
 
 const IMPORTED = /(?:^(?:import|export|\}).* from |\bimport\()'([^']+)'/gm;
+const PYTHON_IMPORTED = /^ *(?:from|import) (\w+)|['"]([a-z]+_\w+)['"]/gm;
 
 const layers = readLayers();
 const sources = textFiles()
@@ -25,9 +26,25 @@ const sources = textFiles()
 const named = sources.flatMap(({ path: from, text }) =>
   [...text.matchAll(IMPORTED)].map(([, to = '']) => ({ from, to })),
 );
+const pythonImports = listPythonImports();
 const imports: readonly Import[] = named
   .filter(({ to }) => to.startsWith('.'))
-  .map(({ from, to }) => ({ from, to: join(dirname(from), to) }));
+  .map(({ from, to }) => ({ from, to: join(dirname(from), to) }))
+  .concat(pythonImports);
+
+/** A host has all modules in one folder. A string with a module's name counts too, for `import_module`. */
+function listPythonImports(): Import[] {
+  const files = textFiles()
+    .filter(({ path }) => /^lib\/.*\.py$/.test(path))
+    .map(({ path, text }) => ({ path: path.slice('lib/'.length), text }));
+  const paths = new Map(files.map(({ path }) => [basename(path, '.py'), path]));
+  return files.flatMap(({ path: from, text }) =>
+    [...text.matchAll(PYTHON_IMPORTED)].flatMap(([, stated, quoted]) => {
+      const to = paths.get(stated ?? quoted ?? '');
+      return to === undefined || to === from ? [] : { from, to };
+    }),
+  );
+}
 
 function readLayers(): readonly Layer[] {
   const section = sectionsOf('docs/contributing/architecture.md').get('Layers') ?? '';
@@ -57,7 +74,8 @@ function findLayer(path: string): Layer | undefined {
 
 describe('the table of layers', () => {
   it('has the folder of every source, and no other', () => {
-    const used = new Set(sources.map(({ path }) => findFolder(path) ?? path));
+    const paths = [...sources.map(({ path }) => path), ...pythonImports.map(({ from }) => from)];
+    const used = new Set(paths.map((path) => findFolder(path) ?? path));
     expect([...used].sort()).toEqual(layers.flatMap(({ folders }) => folders).sort());
   });
 
@@ -92,6 +110,7 @@ it('the folders of one layer import each other without a cycle', () => {
 });
 
 it('the files import each other without a cycle, even for types', () => {
+  expect(pythonImports.length).toBeGreaterThan(100);
   const toModule = (path: string): string => path.replace(/\.[jt]s$/, '').replace(/\/index$/, '');
   const edges = imports.map(({ from, to }) => ({ from: toModule(from), to: toModule(to) }));
   expect(findCycles(edges)).toEqual([]);

@@ -17,7 +17,7 @@ import { idsOf, instanceLock } from './instance/instance-lock';
 import { findMembers, FoundInstance } from './instance/instance-search';
 import { Machine } from './instance/machine';
 import { placedHost } from './instance/placed-host';
-import { isKept } from './instance/system-disk-renewal';
+import { getsNewSystemDisk } from './instance/system-disk-renewal';
 import { leave, stopMachine } from './leave';
 import { MachineAgentGroup } from './request';
 import { hasLeft, isDissolved } from './run-markers';
@@ -40,7 +40,7 @@ export async function release(
   group: MachineAgentGroup,
   { host, instance, firewall, forceDelete }: ReleasedMachine,
 ): Promise<void> {
-  if (!isKept(host)) {
+  if (!getsNewSystemDisk(host)) {
     if (isDissolved(group.name)) return;
     await checkBeforeRelease(group.region, process.env);
   }
@@ -58,7 +58,7 @@ export async function release(
     });
   }
   // For a declared host, only a disk may be being replaced, which a subscription allows.
-  if (own !== undefined && !isKept(host)) assertDeletable(host, own, isDeclared || forceDelete);
+  if (own !== undefined && !getsNewSystemDisk(host)) assertDeletable(host, own, isDeclared || forceDelete);
   // The machine may have been unreachable while its host was removed from the group.
   if (!isDeclared && hasLeft(group.name, instance)) return stopMachine(machine, { forGood: true });
   // Terraform deletes a replaced machine before the account check asks the registry.

@@ -38,7 +38,7 @@ export function describeDrift(found: readonly FoundDrift[], scope: DriftScope): 
     indent(group.name, {
       kept: group.kept,
       locked: group.locked.filter(({ user }) => scope.isRestored?.(group.name, user) !== true),
-      revertible: group.revertible.filter((each) => isLeft(group, each, scope)),
+      revertible: group.revertible.filter((each) => isOutOfScope(group, each, scope)),
     }),
   );
   const rolledOut = found.filter(({ isRolledOut }) => isRolledOut);
@@ -56,12 +56,12 @@ export function describeDrift(found: readonly FoundDrift[], scope: DriftScope): 
   ];
 }
 
-function isLeft({ isRolledOut }: FoundDrift, { kind }: Difference, { onlyUsers }: DriftScope): boolean {
+function isOutOfScope({ isRolledOut }: FoundDrift, { kind }: Difference, { onlyUsers }: DriftScope): boolean {
   return !isRolledOut || (onlyUsers !== undefined && kind !== 'host');
 }
 
 function isReverted(group: FoundDrift, difference: Difference, scope: DriftScope): boolean {
-  return !isLeft(group, difference, scope) && scope.isReplaced?.(group.name, difference) !== true;
+  return !isOutOfScope(group, difference, scope) && scope.isReplaced?.(group.name, difference) !== true;
 }
 
 function listSelected(

@@ -98,14 +98,14 @@ async function replaceInstance(
     assertNoSubscriptions(plan.filter(({ address }) => removed.includes(address)));
   });
   const old = replacement.findAttributes(instance);
-  const isKept = keepsInstance(account, old);
-  const check = isKept ? 'check-system-disk' : 'check-replacement';
+  const getsNewSystemDisk = keepsInstance(account, old);
+  const check = getsNewSystemDisk ? 'check-system-disk' : 'check-replacement';
   if ((await runAgent(account, { command: check, machine: name })) !== 0)
     throw new Error('Nothing was changed.');
   const mayServeUnseen = old !== undefined && old['status'] !== 'Stopped';
   const interruptions = await checkHosts(machine, { mayServeUnseen, losesData });
   const effects = [
-    ...(isKept ? describeRenewal(name) : describeDeletion(name, old)),
+    ...(getsNewSystemDisk ? describeRenewal(name) : describeDeletion(name, old)),
     ...disks.map(() =>
       losesData ? 'Its DATA DISK IS DELETED with everything on it.' : 'Its data disk is kept.',
     ),
@@ -113,11 +113,11 @@ async function replaceInstance(
       ? interruptions
       : ['It has rollOut: false, so NO SAFETY CHECK runs, and it is not drained.']),
   ];
-  const scope = isKept
+  const scope = getsNewSystemDisk
     ? buildRenewalScope(machine, replacement, instance, deletedDisks)
     : { unprotected: [instance, ...diskAttachments] };
   if (!(await replacement.propose(name, effects, { ...scope, drift: () => matchHosts(machine) }))) return;
-  if (isKept) {
+  if (getsNewSystemDisk) {
     await replacement.apply({ [KEPT_MACHINE_VARIABLE]: name }).catch((error: unknown) => {
       const retry = `npx cdktf-brokers replace ${stack.name} ${name} --with-changes`;
       throw new Error(

@@ -105,11 +105,11 @@ export function portStatuses(engine: Engine, { forwarders }: AgentPorts): Promis
 function keepIpv6(ports: AgentPorts, found: readonly ExistingForwarder[]): AgentPorts {
   const forwarders = ports.forwarders.map((forwarder) => {
     const { name, at, port } = forwarder;
-    const isKept =
+    const listensOnIpv6Too =
       at === `0.0.0.0:${port}` &&
       found.some((each) => each.name === name && each.at.address === undefined) &&
       ports.forwarders.every((other) => other === forwarder || other.port !== port);
-    return isKept ? { ...forwarder, at: String(port) } : forwarder;
+    return listensOnIpv6Too ? { ...forwarder, at: String(port) } : forwarder;
   });
   return { ...ports, forwarders };
 }

@@ -187,10 +187,15 @@ export class FileImport {
       return 'the brokers generate it';
     const isGone = (kind: Kind, within: string, other: string, isDeclared: boolean): boolean =>
       !isDeclared && (this.without.has(kind, other, within) || this.inFile.has(key(kind, within, other)));
-    const isKept = vhost !== DEFAULT_VHOST || !this.without.has('vhosts', vhost, '');
+    const isExcludedDefault = vhost === DEFAULT_VHOST && this.without.has('vhosts', vhost, '');
     if (
       !isGlobal &&
-      isGone('vhosts', '', vhost, isKept ? builder.hasVhost(vhost) : builder.hasVhostOptions(vhost))
+      isGone(
+        'vhosts',
+        '',
+        vhost,
+        isExcludedDefault ? builder.hasVhostOptions(vhost) : builder.hasVhost(vhost),
+      )
     )
       return 'its vhost is left out';
     if (field === 'user')

@@ -33,7 +33,7 @@ export interface HostChange {
  * are healthy.
  * @param all every service of the group
  * @param own the host's services that differ
- * @param isReliedOn whether a service is expected to be healthy. Safety checks do not wait for the others
+ * @param mustBeHealthy whether a service is expected to be healthy. Safety checks do not wait for the others
  * @param beforeStop is called before the safety checks, if anything must stop
  * @throws RollOutError when a service rejects its change, or must not stop
  */
@@ -42,13 +42,13 @@ export async function changeHost(
   all: readonly TargetWithState[],
   host: string,
   own: readonly TargetWithState[],
-  isReliedOn: (target: Target) => boolean,
+  mustBeHealthy: (target: Target) => boolean,
   beforeStop: () => Promise<void>,
 ): Promise<HostChange> {
   await haltIfCancelled();
   const steps: Step[] = [];
   for (const target of own) {
-    if (isReliedOn(target)) await run.rollBack?.keep(target);
+    if (mustBeHealthy(target)) await run.rollBack?.keep(target);
     steps.push(await prepare(run, target));
   }
   const stopping = listStopping(steps);
@@ -58,10 +58,10 @@ export async function changeHost(
   // A setting that differs for several services may be one of their machine, whose restart stops them all.
   const settings = stopping.flatMap(({ state }) => state.settings);
   const alsoStopped = unchanged.filter(({ state }) => state.settings.some((name) => settings.includes(name)));
-  const others = all.filter((target) => target.host !== host && isReliedOn(target));
-  await warnOfUnavailable(run, host, [...stopping, ...alsoStopped].filter(isReliedOn));
-  await awaitSafetyChecks(run, others, host, [...stopping, ...alsoStopped], isReliedOn);
-  const apply = (): Promise<ReadonlyMap<Step, string>> => applySteps(run, host, steps, isReliedOn);
+  const others = all.filter((target) => target.host !== host && mustBeHealthy(target));
+  await warnOfUnavailable(run, host, [...stopping, ...alsoStopped].filter(mustBeHealthy));
+  await awaitSafetyChecks(run, others, host, [...stopping, ...alsoStopped], mustBeHealthy);
+  const apply = (): Promise<ReadonlyMap<Step, string>> => applySteps(run, host, steps, mustBeHealthy);
   const failures = await (stopping.length > 0 ? disrupt(apply) : apply());
   const awaited = [...own, ...(own.some(isServer) ? unchanged : alsoStopped)];
   return {
@@ -85,11 +85,11 @@ async function applySteps(
   run: Run,
   host: string,
   steps: readonly Step[],
-  isReliedOn: (target: Target) => boolean,
+  mustBeHealthy: (target: Target) => boolean,
 ): Promise<ReadonlyMap<Step, string>> {
   const stopping = listStopping(steps);
   if (stopping.length > 0) await run.group.plannedStops?.begin(host);
-  for (const target of stopping) await handOver(run, target, isReliedOn(target));
+  for (const target of stopping) await handOver(run, target, mustBeHealthy(target));
   const failures = new Map<Step, string>();
   for (const step of steps)
     await withProgress(
@@ -97,7 +97,7 @@ async function applySteps(
       `${step.target.label}: still ${step.effect === 'reload' ? 'reloading' : 'restarting'}`,
       () => act(run, step),
     ).catch((error: unknown) => {
-      if (stopping.length > 0 || isReliedOn(step.target) || !(error instanceof RollOutError)) throw error;
+      if (stopping.length > 0 || mustBeHealthy(step.target) || !(error instanceof RollOutError)) throw error;
       failures.set(step, error.message);
     });
   return failures;

@@ -91,7 +91,7 @@ async function check(run: Run, inspected: readonly TargetWithState[]): Promise<W
   const output = await inParallel(checked, (target) => askUnlessDown(target, (service) => service.check()));
   for (const text of new Set(output)) printLines(run, text ?? '');
   const changing = differing.filter(({ state }) => state.fullStop.length === 0);
-  const unhealthy = changing.length > 0 ? await findUnhealthyTargets(run, all.filter(isKept)) : [];
+  const unhealthy = changing.length > 0 ? await findUnhealthyTargets(run, all.filter(staysUp)) : [];
   if (differing.length > 0) await checkGroup(run, all, unhealthy);
   return { all, changing, unhealthy };
 }
@@ -173,7 +173,7 @@ async function changeEachHost(
 async function declareWithoutUnhealthy(run: Run, all: readonly TargetWithState[]): Promise<void> {
   const { group } = run;
   const coordinators = all.filter(
-    (found) => isKept(found) && found.service.name === (group.commandService ?? found.service.name),
+    (found) => staysUp(found) && found.service.name === (group.commandService ?? found.service.name),
   );
   if (group.declareWithout === undefined || coordinators.length === 0) return;
   const servers = all.filter(isServer);
@@ -241,7 +241,7 @@ function listUnreachable({ hosts }: IGroupControl): ReadonlyMap<string, string> 
 }
 
 /** Whether a service runs, and stays up while the missing services are created. */
-function isKept({ state }: TargetWithState): boolean {
+function staysUp({ state }: TargetWithState): boolean {
   return state.presence === 'running' && state.fullStop.length === 0;
 }
 

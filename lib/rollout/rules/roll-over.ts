@@ -96,11 +96,11 @@ export class RollOver {
     const own = this.changing.filter((target) => target.host === host);
     // A healthy service still waits for all services of the same name, since they are its replicas.
     const healthyNames = own.filter((target) => !this.isBroken(target)).map(({ service }) => service.name);
-    const isReliedOn = (target: Target): boolean =>
+    const mustBeHealthy = (target: Target): boolean =>
       healthyNames.includes(target.service.name) || !(this.isBroken(target) || this.awaitsMajority(target));
     if (own.some(needsStop)) await this.awaitPostponed();
     try {
-      return await changeHost(this.run, this.all, host, own, isReliedOn, () => this.awaitPostponed());
+      return await changeHost(this.run, this.all, host, own, mustBeHealthy, () => this.awaitPostponed());
     } catch (error) {
       if (!(error instanceof RollOutError)) throw error;
       const problems = await this.listProblemsOfDeferred();

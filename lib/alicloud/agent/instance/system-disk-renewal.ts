@@ -21,7 +21,7 @@ export interface SystemDiskRenewal extends NewSystemDisk {
   readonly isReleased: boolean;
 }
 
-export function isKept(machine: string): boolean {
+export function getsNewSystemDisk(machine: string): boolean {
   return process.env[KEPT_MACHINE_VARIABLE] === machine;
 }
 

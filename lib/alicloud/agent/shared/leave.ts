@@ -14,7 +14,7 @@ import { AgentError } from '../../../rollout/agent/agent-error';
 import { RollOutError } from '../../../rollout/rules/control';
 import { drainMachine, restartIfCancelled } from '../../../rollout/rules/machine-stop';
 import { assertDeletable } from '../deletion';
-import { isKept } from '../instance/system-disk-renewal';
+import { getsNewSystemDisk } from '../instance/system-disk-renewal';
 import { stopMachine } from '../leave';
 import { assertOthersAnswer, OTHERS_SECONDS } from '../release';
 import { ReleasedMachine } from '../input';
@@ -99,7 +99,7 @@ export async function releaseMachine(
     });
   }
   // For a declared machine, only a disk may be being replaced, which a subscription allows.
-  if (!isKept(name)) assertDeletable(name, found, declared.length > 0);
+  if (!getsNewSystemDisk(name)) assertDeletable(name, found, declared.length > 0);
   // The hosts of an undeclared machine have left.
   const [target] = (await pool.survey(declared)).reached;
   const stop = (): Promise<void> =>
