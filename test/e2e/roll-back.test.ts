@@ -43,7 +43,7 @@ describe.each<[string, () => ISite | Promise<ISite>]>([
   ])('a broker gets its previous %s back, and nothing is lost', async (_kind, props) => {
     const before = await site.restartsOf(cluster.servers);
     const output = await cluster.underTraffic('a roll-back', () => cluster.errorOf({ props }));
-    expect(output).toMatch(/no_such_module[^]*It runs with its previous files and settings again/);
+    expect(output).toMatch(/terminating during boot[^]*It runs with its previous files and settings again/);
     const after = await site.restartsOf(cluster.servers);
     expect(after.filter(({ startedAt }, index) => startedAt !== before[index]?.startedAt)).toHaveLength(1);
 
