@@ -6,9 +6,6 @@ import { ISite } from './contract/site';
 import { LIMIT_MILLISECONDS } from './contract/step';
 import { slowDownTraffic } from './traffic/pace';
 
-/** Erlang starts, and then finds no such module. */
-const CRASHING = { erlangFlags: '+S 1:1 -s no_such_module' };
-
 describe.each<[string, () => ISite | Promise<ISite>]>([
   [
     'Docker',
@@ -37,13 +34,14 @@ describe.each<[string, () => ISite | Promise<ISite>]>([
     await cluster.remove();
   }, LIMIT_MILLISECONDS);
 
+  // With the first flag, the broker boots and may pass a health check before it exits.
   it.each([
-    ['files', CRASHING],
-    ['files and container settings', { ...CRASHING, cpus: 1.5 }],
-  ])('a broker gets its previous %s back, and nothing is lost', async (_kind, props) => {
+    ['files', { erlangFlags: '-s no_such_module' }, 'terminating during boot'],
+    ['files and container settings', { erlangFlags: '-config /no/such/file', cpus: 1.5 }, 'no/such/file'],
+  ])('a broker gets its previous %s back, and nothing is lost', async (_kind, props, error) => {
     const before = await site.restartsOf(cluster.servers);
     const output = await cluster.underTraffic('a roll-back', () => cluster.errorOf({ props }));
-    expect(output).toMatch(/terminating during boot[^]*It runs with its previous files and settings again/);
+    expect(output).toMatch(new RegExp(`${error}[^]*It runs with its previous files and settings again`));
     const after = await site.restartsOf(cluster.servers);
     expect(after.filter(({ startedAt }, index) => startedAt !== before[index]?.startedAt)).toHaveLength(1);
 

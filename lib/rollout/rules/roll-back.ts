@@ -4,11 +4,17 @@ import { ask, IRollBack, Target } from './targets';
 
 /** Some servers exit once on purpose during a start, e.g. after they have set damaged data aside. */
 const MAX_EXITS = 3;
+/** A server that has exited must then run for this long. It may pass a health check between two crashes. */
+const STABLE_MILLISECONDS = 30_000;
+const POLL_MILLISECONDS = 5000;
 
-/** Keeps the previous state of each changed service until it is healthy, and restores it after a crash. */
+/** Ends the change of a host, because a service has been rolled back. */
+class RolledBackError extends RollOutError {}
+
+/** Keeps the previous state of each changed service for a while, and restores it after repeated crashes. */
 export class RollBack implements IRollBack {
   /** The error of each service that was rolled back. */
-  private readonly errors: string[] = [];
+  private readonly errors = new Map<Target, string>();
   private readonly kept = new Map<Target, IPreviousState>();
   /** The restarted services, with the last known reason of an exit. */
   private readonly restarted = new Map<Target, string>();
@@ -32,40 +38,74 @@ export class RollBack implements IRollBack {
   }
 
   public async check(target: Target, whyDown: string | undefined): Promise<void> {
-    const [previous, known] = [this.kept.get(target), this.restarted.get(target)];
-    if (previous === undefined || known === undefined) return;
+    const known = this.restarted.get(target);
+    if (known === undefined) return;
     this.restarted.set(target, whyDown ?? known);
-    if ((await previous.countExits()) >= MAX_EXITS) await this.restore(target, whyDown ?? known);
+    if ((await this.countExits(target)) >= MAX_EXITS) await this.restore(target, whyDown ?? known);
   }
 
-  /** Gives up the way back for `targets`, by default for all. */
-  public async discard(targets: readonly Target[] = [...this.kept.keys()]): Promise<void> {
-    for (const target of targets) {
-      await this.kept.get(target)?.discard();
-      this.kept.delete(target);
-    }
+  public async commit(): Promise<void> {
+    for (const target of this.restarted.keys()) await this.awaitStable(target);
+    if (this.errors.size > 0) throw new RolledBackError();
+    await this.discard([...this.restarted.keys()]);
   }
 
   /**
-   * Runs `work`, which changes a host and waits until it is healthy.
-   * @throws RollOutError if it has rolled a service back, with the error of that service
+   * Runs `work`, which changes hosts. Deletes all copies afterwards.
+   * @param awaitHealthy throws a RollOutError unless its services become healthy
+   * @throws RollOutError if a service was rolled back, with the error of that service
    */
-  public async failAfter(work: () => Promise<void>): Promise<void> {
+  public async around(
+    work: () => Promise<void>,
+    awaitHealthy: (targets: readonly Target[]) => Promise<void>,
+  ): Promise<void> {
     let outcome = 'It runs with its previous files and settings again. Correct the change, and deploy again.';
     try {
-      await work();
+      await work().catch((error: unknown) => {
+        if (error instanceof RolledBackError) return awaitHealthy([...this.errors.keys()]);
+        throw error;
+      });
     } catch (error) {
-      if (!(error instanceof RollOutError) || this.errors.length === 0) throw error;
+      if (!(error instanceof RollOutError) || this.errors.size === 0) throw error;
       outcome = `Its previous files and settings have not helped: ${error.message}`;
+    } finally {
+      await this.discard([...this.kept.keys()]);
     }
-    if (this.errors.length > 0) throw new RollOutError([...this.errors, outcome].join('\n'));
+    if (this.errors.size > 0) throw new RollOutError([...this.errors.values(), outcome].join('\n'));
+  }
+
+  /** Whether a service has been rolled back, so that no further host may change. */
+  public get hasRestored(): boolean {
+    return this.errors.size > 0;
+  }
+
+  private async awaitStable(target: Target): Promise<void> {
+    let [exits, since] = [await this.countExits(target), this.io.now()];
+    while (exits > 0 && this.restarted.has(target) && this.io.now() < since + STABLE_MILLISECONDS) {
+      await this.check(target, await ask(target, (service) => service.whyDown()));
+      if (this.restarted.has(target)) await this.io.pause(POLL_MILLISECONDS);
+      const counted = await this.countExits(target);
+      if (counted > exits) [exits, since] = [counted, this.io.now()];
+    }
+  }
+
+  private async countExits(target: Target): Promise<number> {
+    return (await this.kept.get(target)?.countExits()) ?? 0;
   }
 
   private async restore(target: Target, error: string): Promise<void> {
     const previous = this.kept.get(target);
-    this.errors.push(error);
+    this.errors.set(target, error);
     this.restarted.delete(target);
-    this.io.print(`${target.label}: does not start, so it gets its previous files and settings back`);
+    this.io.print(`${target.label}: keeps exiting, so it gets its previous files and settings back`);
     await disrupt(() => ask(target, async () => previous?.restore()));
+  }
+
+  private async discard(targets: readonly Target[]): Promise<void> {
+    for (const target of targets) {
+      await this.kept.get(target)?.discard();
+      this.kept.delete(target);
+      this.restarted.delete(target);
+    }
   }
 }

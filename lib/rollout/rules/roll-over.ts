@@ -2,7 +2,7 @@ import { changeHost, HostChange } from './change-host';
 import { RollOutError } from './control';
 import { TargetWithState, needsStop } from './missing-services';
 import { nextHost } from './order';
-import { awaitAndListProblems, notHealthyError } from './readiness';
+import { awaitAndListProblems, awaitHealthy, notHealthyError } from './readiness';
 import { RollBack } from './roll-back';
 import { ServiceStates } from './service-states';
 import { Run, Target, ask, hostsOf, isServer, verify } from './targets';
@@ -55,17 +55,15 @@ export class RollOver {
     await this.awaitCreated(created);
     const pendingHosts = new Set(hostsOf(this.changing));
     let hasStopped = false;
-    try {
-      while (pendingHosts.size > 0) {
+    const changeAll = async (): Promise<void> => {
+      while (pendingHosts.size > 0 && !this.rollBack.hasRestored) {
         const host = await nextHost(this.run, this.all, [...pendingHosts], (each) => this.rateSeverity(each));
         pendingHosts.delete(host);
-        await this.rollBack.failAfter(async () => {
-          hasStopped = (await this.changeAndAwait(host)) || hasStopped;
-        });
+        hasStopped = (await this.changeAndAwait(host)) || hasStopped;
       }
-    } finally {
-      await this.rollBack.discard();
-    }
+      await this.rollBack.commit();
+    };
+    await this.rollBack.around(changeAll, (restored) => awaitHealthy(this.run, restored, true));
     return hasStopped;
   }
 
@@ -102,7 +100,7 @@ export class RollOver {
     try {
       return await changeHost(this.run, this.all, host, own, mustBeHealthy, () => this.awaitPostponed());
     } catch (error) {
-      if (!(error instanceof RollOutError)) throw error;
+      if (!(error instanceof RollOutError) || this.rollBack.hasRestored) throw error;
       const problems = await this.listProblemsOfDeferred();
       if (problems.length === 0) throw error;
       throw new RollOutError(`${notHealthyError(this.run, problems).message}\n${error.message}`);
@@ -166,7 +164,6 @@ export class RollOver {
     if (problems.length === 0) {
       await verify(services, 'listeners');
       await this.confirm(services);
-      await this.rollBack.discard(services);
     } else if (this.states.has('broken')) this.defer(services);
     else throw notHealthyError(this.run, [...(await this.listProblemsOfDeferred()), ...problems]);
   }

@@ -24,6 +24,11 @@ export interface IRollBack {
   restart(target: Target, start: () => Promise<void>): Promise<void>;
   /** Rolls the unhealthy `target` back if it exits repeatedly. @param whyDown undefined while it runs */
   check(target: Target, whyDown: string | undefined): Promise<void>;
+  /**
+   * Gives up the way back for the services that have restarted so far. Call it before another host stops.
+   * @throws RollOutError if one of them is rolled back
+   */
+  commit(): Promise<void>;
 }
 
 /** A service with the host that it runs on. */

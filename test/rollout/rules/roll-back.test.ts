@@ -4,8 +4,13 @@ import { FakeGroup } from './fake-group';
 const GOOD = { files: { '/x.conf': 'good' }, settings: { memoryMiB: '512' } };
 const RESTORED = 'It runs with its previous files and settings again. Correct the change, and deploy again.';
 
-/** Deploys three hosts, whose services exit once a second while they are down. Counts their copies. */
-async function serving(): Promise<{ readonly group: FakeGroup; readonly copies: Set<string> }> {
+/**
+ * Deploys three hosts, whose services exit once a second while they are down. Tracks their copies.
+ * @param exitsAfter counts the exits of a service that runs
+ */
+async function serving(
+  exitsAfter = (_seconds: number) => 0,
+): Promise<{ readonly group: FakeGroup; readonly copies: Set<string> }> {
   const group = await new FakeGroup(['a', 'b', 'c']).declare(GOOD).deployed();
   const copies = new Set<string>();
   for (const host of ['a', 'b', 'c']) {
@@ -16,7 +21,8 @@ async function serving(): Promise<{ readonly group: FakeGroup; readonly copies: 
       return Promise.resolve({
         countExits: () => {
           const { running = false, startedAt = 0 } = service.container ?? {};
-          return Promise.resolve(running ? 0 : (group.clock.now() - startedAt) / 1000);
+          const seconds = (group.clock.now() - startedAt) / 1000;
+          return Promise.resolve(running ? exitsAfter(seconds) : seconds);
         },
         restore: () => {
           const restarted = { files, read: files, settings, running: true, drained: false, due: new Map() };
@@ -57,6 +63,13 @@ describe('a service that crashes after a change', () => {
     );
   });
 
+  it('is rolled back before another host stops, if it passes a health check between its crashes', async () => {
+    const { group } = await serving((seconds) => Math.floor(seconds / 4));
+    const failure = await group.declare({ files: { '/x.conf': 'flaps' } }).failure();
+    expect(failure).toBe(`a: it exits repeatedly\n${RESTORED}`);
+    expect([group.stopped, group.service('a').isUp()]).toEqual([['a'], true]);
+  });
+
   it('reports both errors if the previous state does not help', async () => {
     const { group } = await serving();
     const service = group.service('a');
@@ -74,8 +87,8 @@ it('a service that runs, but is slow to become healthy, keeps its change', async
   expect([group.service('a').has('hang'), copies.size]).toEqual([true, 0]);
 });
 
-it('a change that works leaves no copy', async () => {
-  const { group, copies } = await serving();
+it.each([0, 2])('a change that works after %i exits leaves no copy', async (exits) => {
+  const { group, copies } = await serving(() => exits);
   await group.declare({ files: { '/x.conf': 'better' } }).run();
   expect([group.stopped.length, copies.size]).toEqual([3, 0]);
 });
