@@ -101,7 +101,9 @@ describe.each<Product>([...GROWING, 'zookeeper', 'rocketmq'])(
         const hidden = [`${run}.`, ...Object.values(passwords), ...generatedSecrets(cluster.directory)];
         expect([packets.includes(CONTROL), packets.length > 100_000]).toEqual([true, true]);
         expect(hidden.flatMap((each, index) => (shows(packets, each) ? index : []))).toEqual([]);
-        expect(await cluster.succeeds('status')).toContain(`${cluster.group}: ${grown} of ${grown} healthy`);
+        // Searching the capture takes a core, so a replica may lag for a moment.
+        const status = await eventually('all serve', 120, () => cluster.succeeds('status'));
+        expect(status).toContain(`${cluster.group}: ${grown} of ${grown} healthy`);
         await cluster.expectEmptyPlan();
         await expectOnlySsh(servers.machines.slice(3, 4));
       },
