@@ -90,17 +90,18 @@ export class DockerService extends ContainerService {
     const { engine, container } = this;
     const text = await engine.require(['cp', `${container}:/etc/brokers`, '-'], 'its files cannot be copied');
     const label = (await engine.inspect(container, valueOf(SETTINGS_LABEL))) ?? '';
+    const archive = Buffer.from(text);
+    const redeliver = (): Promise<void> => restoreFiles(engine, container, archive);
     const restore = async (): Promise<void> => {
-      const archive = Buffer.from(text);
       if (differingSettings(label, this.declared.settings).length > 0) {
         const settings = JSON.parse(label) as ContainerSettings;
         return this.turns.take(() => this.recreate(settings, this.firstFiles([], []), archive));
       }
       await this.stop();
-      await restoreFiles(engine, container, archive);
+      await redeliver();
       return this.restart();
     };
-    return { text, restore, discard: () => Promise.resolve() };
+    return { text, redeliver, restore, discard: () => Promise.resolve() };
   }
 
   private async recreate(

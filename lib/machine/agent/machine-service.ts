@@ -119,6 +119,9 @@ export class MachineService extends ContainerService {
     };
     return {
       text: await run('keep', 'its files cannot be copied'),
+      redeliver: async () => {
+        await run('redeliver', 'its previous files cannot be restored');
+      },
       restore: async () => {
         this.startup.reset();
         await run('restore', 'its previous files cannot be restored');

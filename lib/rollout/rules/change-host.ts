@@ -61,7 +61,7 @@ export async function changeHost(
   const others = all.filter((target) => target.host !== host && mustBeHealthy(target));
   await warnOfUnavailable(run, host, [...stopping, ...alsoStopped].filter(mustBeHealthy));
   await awaitSafetyChecks(run, others, host, [...stopping, ...alsoStopped], mustBeHealthy);
-  if (stopping.length > 0) await run.rollBack?.commit();
+  if (stopping.length > 0) await run.rollBack?.commit(own);
   const apply = (): Promise<ReadonlyMap<Step, string>> => applySteps(run, host, steps, mustBeHealthy);
   const failures = await (stopping.length > 0 ? disrupt(apply) : apply());
   const awaited = [...own, ...(own.some(isServer) ? unchanged : alsoStopped)];

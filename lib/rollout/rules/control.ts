@@ -134,6 +134,8 @@ export interface IPreviousState {
   countExits(): Promise<number>;
   /** Stops the software, and starts it in this state. Does not wait until it is healthy. */
   restore(): Promise<void>;
+  /** Undoes `put` before the software has reloaded or restarted. */
+  uninstall(): Promise<void>;
   /** Deletes the copy. Never throws. */
   discard(): Promise<void>;
 }

@@ -44,10 +44,11 @@ export class RollBack implements IRollBack {
     if ((await this.countExits(target)) >= MAX_EXITS) await this.restore(target, whyDown ?? known);
   }
 
-  public async commit(): Promise<void> {
+  public async commit(next: readonly Target[] = []): Promise<void> {
     for (const target of this.restarted.keys()) await this.awaitStable(target);
-    if (this.errors.size > 0) throw new RolledBackError();
-    await this.discard([...this.restarted.keys()]);
+    if (!this.hasRestored) return this.discard([...this.restarted.keys()]);
+    for (const target of next) await ask(target, async () => this.kept.get(target)?.uninstall());
+    throw new RolledBackError();
   }
 
   /**

@@ -26,9 +26,10 @@ export interface IRollBack {
   check(target: Target, whyDown: string | undefined): Promise<void>;
   /**
    * Gives up the way back for the services that have restarted so far. Call it before another host stops.
+   * @param next the services of that host, which then get their previous files back too
    * @throws RollOutError if one of them is rolled back
    */
-  commit(): Promise<void>;
+  commit(next: readonly Target[]): Promise<void>;
 }
 
 /** A service with the host that it runs on. */

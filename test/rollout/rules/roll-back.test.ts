@@ -29,6 +29,8 @@ async function serving(
           Object.assign(service.container ?? {}, restarted, { startedAt: group.clock.now() });
           return Promise.resolve();
         },
+        uninstall: () =>
+          Promise.resolve(void Object.assign(service.container ?? {}, { files, due: new Map() })),
         discard: () => Promise.resolve(void copies.delete(host)),
       });
     };
@@ -68,6 +70,7 @@ describe('a service that crashes after a change', () => {
     const failure = await group.declare({ files: { '/x.conf': 'flaps' } }).failure();
     expect(failure).toBe(`a: it exits repeatedly\n${RESTORED}`);
     expect([group.stopped, group.service('a').isUp()]).toEqual([['a'], true]);
+    expect(group.service('b').container).toMatchObject(GOOD);
   });
 
   it('reports both errors if the previous state does not help', async () => {

@@ -1,7 +1,8 @@
 /** Decides whether a service can return to its state before a change. */
+import { SCRIPTS_DIRECTORY } from '../../../core/model/hosts/service';
 import { IPreviousState } from '../../rules/control';
 import { AgentError } from '../agent-error';
-import { Difference } from '../files/checksums';
+import { Difference, UNAPPLIED_LIST_PATH } from '../files/checksums';
 import { scriptCopies } from '../files/declared-copies';
 import { DeclaredService } from '../request';
 import { requiresRestart } from './change-checks';
@@ -17,6 +18,8 @@ const REVERSIBLE_SETTINGS: readonly string[] = [
 export interface StateCopy extends Pick<IPreviousState, 'restore' | 'discard'> {
   /** Has at least the lines of those files that match `DeclaredService.storageSettings`. */
   readonly text: string;
+  /** Delivers the files and secrets again, and leaves the software running. */
+  redeliver(): Promise<void>;
 }
 
 /**
@@ -64,5 +67,10 @@ export async function toPreviousState(
       throw error;
     }
   };
-  return { restore: copy.restore, discard: copy.discard, countExits };
+  const uninstall = async (): Promise<void> => {
+    await copy.redeliver();
+    const install = ['sh', '-c', `${SCRIPTS_DIRECTORY}/install-files && rm -f ${UNAPPLIED_LIST_PATH}`];
+    await engine.require(['exec', container, ...install], 'its previous files cannot be installed');
+  };
+  return { restore: () => copy.restore(), discard: () => copy.discard(), countExits, uninstall };
 }
