@@ -16,9 +16,9 @@ import { copyFiles } from './copy-files';
 import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
 
 const HOST = 'login.example.com';
-const [OAUTH = '', LDAP = ''] = codeOf(sectionsOf('docs/rabbitmq.md').get('OAuth 2 and LDAP') ?? '').map(
-  ({ text }) => text,
-);
+const [OAUTH = '', LDAP = ''] = codeOf(sectionsOf('docs/rabbitmq.md').get('OAuth 2 and LDAP') ?? '')
+  .filter(({ language }) => language === 'ini')
+  .map(({ text }) => text);
 const createKeys = () => generateKeyPairSync('rsa', { modulusLength: 2048 });
 const KEYS = createKeys();
 
