@@ -59,7 +59,7 @@ describe('a resource that logs in as a user', () => {
 
   it("of declareIn waits for its stack's declarations", () => {
     const [stack, props] = onDocker();
-    const shop = new TerraformStack(stack.node.root, 'shop');
+    const shop = new TerraformStack(App.of(stack), 'shop');
     const { user } = new RabbitMqCluster(stack, 'it', props).declareIn(shop).addApplication('a');
     expect(findAwaited(shop, user.connectionUri())).toEqual([
       '',
@@ -96,7 +96,7 @@ it('listDeclarations has the users, queues and topics of a stack', () => {
   const kafka = new KafkaCluster(stack, 'kafka', props);
   kafka.addTopic('orders').grantProduce(kafka.addUser('web'));
   new RocketMqCluster(stack, 'rocketmq', props).addTopic('payments');
-  const billing = new TerraformStack(stack.node.root, 'billing');
+  const billing = new TerraformStack(App.of(stack), 'billing');
   rabbitmq.declareIn(billing).addQueue('invoices');
   expect(listDeclarations(stack)).toEqual({
     users: ['shop', 'web'],

@@ -51,7 +51,9 @@ async function startBroker(plugin: RabbitMqPlugin, recipe: string): Promise<Brok
     hosts: [HOST],
   });
   const server = await must('docker', 'create', '--init', await provideLoginServer(), 'sh', '-c', SERVE);
-  onTestFinished(async () => void (await must('docker', 'rm', '--force', '--volumes', server)));
+  onTestFinished(async () => {
+    await must('docker', 'rm', '--force', '--volumes', server);
+  });
   const key = { ...KEYS.publicKey.export({ format: 'jwk' }), kid: 'first', alg: 'RS256' };
   await copyFiles(server, {
     '/srv/certificate.pem': readFileSync(issued.certificate, 'utf8'),
@@ -83,8 +85,8 @@ async function logsIn({ address }: Broker, username: string, password: string): 
     await once(connection, 'connection');
     return true;
   } catch (error) {
-    expect(String(error)).toMatch(/ACCESS_REFUSED|NOT_ALLOWED/);
-    return false;
+    if (/ACCESS_REFUSED|NOT_ALLOWED/.test(String(error))) return false;
+    throw error;
   } finally {
     connection.unsafeDestroy();
   }

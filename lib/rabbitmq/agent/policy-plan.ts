@@ -64,7 +64,7 @@ function replacePolicies(document: DefinitionsDocument, kept: FlatPolicies): Def
         ...parameter,
         vhost,
         name,
-        value: value as unknown as ParameterDefinition['value'],
+        value,
       })) ?? parameter
     );
   });

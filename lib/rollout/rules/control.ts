@@ -165,8 +165,8 @@ export interface IServiceControl {
   check(): Promise<string>;
 
   /**
-   * Copies its state before `put` or `replace`. Returns undefined if the change restarts nothing, and if there
-   * is no safe way back: after an upgrade, or a change that may rewrite data.
+   * Copies its state before `put` or `replace`. Returns undefined if the change restarts nothing, and if
+   * there is no safe way back: after an upgrade, or a change that may rewrite data.
    */
   keepPrevious?(): Promise<IPreviousState | undefined>;
 

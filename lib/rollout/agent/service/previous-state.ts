@@ -23,8 +23,8 @@ export interface StateCopy extends Pick<IPreviousState, 'restore' | 'discard'> {
 }
 
 /**
- * Whether a change may restart the service, and can be undone. New scripts are an upgrade of this library. The
- * files of an unfinished delivery are not those with which the software has started.
+ * Whether a change may restart the service, and can be undone. New scripts are an upgrade of this library.
+ * The files of an unfinished delivery are not those with which the software has started.
  * @param settings names of the differing container settings
  */
 export function isReversibleRestart(
