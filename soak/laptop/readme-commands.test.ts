@@ -115,11 +115,6 @@ class Reader {
     const env = {
       ...process.env,
       ...this.cloud.environment,
-      // OpenTofu has another default registry, and so another address for the simulated provider.
-      TF_REATTACH_PROVIDERS: this.cloud.environment['TF_REATTACH_PROVIDERS']?.replace(
-        'registry.terraform.io',
-        'registry.opentofu.org',
-      ),
       PATH: [environment['PATH'], ...folders.filter((each) => !existsSync(join(each, 'terraform')))].join(
         delimiter,
       ),

@@ -22,7 +22,7 @@ function onDocker(): readonly [TerraformStack, { readonly platform: DockerPlatfo
 /** Returns the local value that `value` waits for in `stack`. */
 function findAwaited(stack: TerraformStack, value: string | undefined): unknown {
   new TerraformOutput(stack, 'used', { value, sensitive: true });
-  const { output, locals } = JSON.parse(Testing.synth(stack)) as Stack;
+  const { output, locals } = JSON.parse(Testing.synth(stack, true)) as Stack;
   return locals?.[/local\.([\w-]+before-clients\w*)/.exec(JSON.stringify(output?.['used']))?.[1] ?? ''];
 }
 
@@ -76,7 +76,7 @@ describe('a resource that logs in as a user', () => {
       const stack = new TerraformStack(new App(), 'stack');
       const step = new TerraformData(stack, 'step', { triggersReplace: revision });
       new TerraformData(stack, 'client', { triggersReplace: availableAfter(step, 'uri') });
-      const { resource, locals } = JSON.parse(Testing.synth(stack)) as Stack;
+      const { resource, locals } = JSON.parse(Testing.synth(stack, true)) as Stack;
       folder.write({ resource, locals });
     };
     write(1);
