@@ -6,14 +6,16 @@ const MIN_PREFIX_CHARACTERS = 4;
 
 /**
  * Finds the name that was most likely meant, e.g. `memoryMiB` for `memoryMib`, `intervalSeconds` for
- * `interval`. Returns the first of equally near names, and nothing when no name is near.
+ * `interval`. Of equally near names, prefers one with the same first two letters, and then the first.
+ * Returns nothing when no name is near.
  */
 export function nearest(name: string, names: readonly string[]): string | undefined {
   const limit = Math.min(MAX_EDITS, Math.ceil(name.length / 3));
-  let best: { readonly candidate: string; readonly edits: number } | undefined;
+  let best: { readonly candidate: string; readonly rank: number } | undefined;
   for (const candidate of names) {
     const edits = editsBetween(name.toLowerCase(), candidate.toLowerCase());
-    if (edits <= limit && (best === undefined || edits < best.edits)) best = { candidate, edits };
+    const rank = edits + (candidate.startsWith(name.slice(0, 2)) ? 0 : 0.5);
+    if (edits <= limit && (best === undefined || rank < best.rank)) best = { candidate, rank };
   }
   if (best !== undefined || name.length < MIN_PREFIX_CHARACTERS) return best?.candidate;
   return names.find((candidate) => candidate.toLowerCase().startsWith(name.toLowerCase()));
