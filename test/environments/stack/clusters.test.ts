@@ -148,7 +148,7 @@ describe('the reader', () => {
       'clusters.a.topic: is not a known setting: did you mean topics?',
     ],
     [
-      'a: { product: rabbitmq, slot: 1 }',
+      'a: { product: rocketmq, slot: 1 }',
       'clusters.a.frontEnd: must be slb, nlb or haproxy-keepalived, got none',
     ],
     ['a: { product: rabbitmq, slot: 1, frontEnd: slb, hosts: 2 }', 'clusters.a.hosts: must be'],
