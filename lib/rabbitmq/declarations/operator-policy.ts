@@ -48,7 +48,7 @@ export function operatorPolicyParameter(
     throw new ValidationError(
       subject,
       `a length limit would drop the oldest messages before RabbitMQ 3.13, got version ${host.version.toString()}: ` +
-        'use addPolicy with overflow',
+        'use addPolicy (policies in YAML) with overflow',
     );
   }
   // A broker's default would drop the oldest messages, which the queue's owner has not asked for.
