@@ -49,4 +49,4 @@ export const LOADS = [
 export const DOCUMENTATION = /^(?!test\/).*\.md$|^docs\//;
 /** Matches the checks and the files that read documentation. */
 export const READS_DOCUMENTATION =
-  /^(lint|(slow |nightly )?unit)$|^test\/package\/|\/(laptop|manual)\/|\/(alicloud-(changes|refusals)|rabbitmq-link-backlogs|applications|cdktn|current-engine|installed|move|operations|pages?|kafka\/settings|ecs\/(rabbitmq|rocketmq)|several-groups|life-cycle\/\w+)\.test/;
+  /^(lint|(slow |nightly )?unit)$|^test\/package\/|\/(laptop|manual)\/|\/(alicloud-(changes|refusals)|rabbitmq-(link-backlogs|logins)|applications|cdktn|current-engine|installed|move|operations|pages?|kafka\/settings|ecs\/(rabbitmq|rocketmq)|several-groups|life-cycle\/\w+)\.test/;

@@ -11,7 +11,7 @@ describe.each<[string, () => ISite | Promise<ISite>]>([
     'Docker',
     () => ({
       ...dockerSite('rabbitmq', ''),
-      place: { prefix: 'e2e-roll-back', subnet: '172.26.231.0/24' },
+      place: { prefix: 'e2e-roll-back', subnet: '172.26.214.0/24' },
     }),
   ],
   [
