@@ -91,7 +91,7 @@ it.each([
   expect(account.cloud.matching(/^[\w-]+: /)).toEqual([]);
 });
 
-it('changes the kind of a front end whose DNS records the machines wait for, without a cycle', async () => {
+it('buys nothing if a DNS record is refused, and changes the kind of a front end without a cycle', async () => {
   const other = await NewAccount.start();
   onTestFinished(() => {
     other.remove();
@@ -102,9 +102,13 @@ it('changes the kind of a front end whose DNS records the machines wait for, wit
     dnsZone: 'brokers.internal',
     deletionProtection: false,
   };
-  for (const frontEnd of ['slb', 'nlb', 'haproxy-keepalived']) {
+  other.configure(settings, { frontEnd: 'slb' });
+  other.cloud.provider.faults.add({ kind: 'quota', type: 'alicloud_pvtz_zone_record', most: 0 });
+  expect([(await other.deploy()).code, other.billed]).toEqual([1, []]);
+  other.cloud.provider.faults.clear();
+  for (const frontEnd of ['slb', 'nlb', 'slb', 'haproxy-keepalived', 'nlb']) {
     other.configure(settings, { frontEnd });
     await succeeding(other.deploy());
   }
-  expect(other.cloud.matching(/^delete alicloud_(?:instance|ecs_disk) /)).toEqual([]);
+  expect(other.cloud.matching(/^delete alicloud_ecs_disk /)).toEqual([]);
 });

@@ -47,7 +47,8 @@ function createRequest(document: object): ManagementRequest {
   const { name: user, password } = ADMINISTRATOR;
   const access = { urls: [`http://${broker.address}:15672`], user, password, timeoutSeconds: 1 };
   const state = { owner: 'api', recordKey: 'key', stack: 'shop' };
-  return { name: 'mq', ...state, ...access, definitions: JSON.stringify(document), secrets: [] };
+  const times = 'secretTimes' in document && { secretTimes: String(document.secretTimes) };
+  return { name: 'mq', ...state, ...access, ...times, definitions: JSON.stringify(document), secrets: [] };
 }
 
 function runAction(stack: Stack, action: string, document: object, only?: OnlyUsers): Promise<string> {

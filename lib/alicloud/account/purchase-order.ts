@@ -15,13 +15,6 @@ export type PurchaseStage = (typeof STAGES)[number];
 /** The purchases of one kind wait for the same free resources. */
 type PurchaseKind = PurchaseStage | typeof INSTANCE;
 
-/**
- * A record needs no purchase with a classic load balancer, but with a network load balancer it does.
- * Terraform joins the order in the state with that in the code, so switching would make a cycle if load
- * balancers waited for records. All later purchases do.
- */
-const DNS_RECORD = 'alicloud_pvtz_zone_record';
-
 /** A resource that costs money. */
 export interface Purchase {
   readonly stage: PurchaseStage;
@@ -48,6 +41,10 @@ export class PurchaseOrder {
   public readonly claims: AddressClaim[] = [];
   /** The resource group of each resource that names one. */
   public readonly resourceGroups = new Map<TerraformResource, string>();
+  /** The resource that claims each address. */
+  public readonly holders = new Map<string, TerraformResource>();
+  /** The value of each DNS record. */
+  private readonly targets = new Map<TerraformResource, string>();
   private readonly checks: TerraformResource[] = [];
   private readonly rejectable: TerraformResource[] = [];
   /** The results of `listAwaited` in each synth, which has its own `ListUpstream`. */
@@ -67,6 +64,16 @@ export class PurchaseOrder {
   public addRejectable(resource: TerraformResource): void {
     this.rejectable.push(resource);
     this.addAfterChecks(resource);
+  }
+
+  /**
+   * Creates the DNS record of a load balancer after it, even if its address is known. That of a network load
+   * balancer cannot come earlier. Terraform joins the order in the state with that in the code, so two orders
+   * would make a cycle when the kind changes.
+   */
+  public addRecord(record: TerraformResource, target: string): void {
+    this.targets.set(record, target);
+    dependAtSynth(record, () => this.listNamedPurchases(record));
   }
 
   public addBillable(resource: TerraformResource, purchase: Purchase): void {
@@ -111,8 +118,13 @@ export class PurchaseOrder {
 
   private listBeforePurchases(listUpstream: ListUpstream): readonly TerraformResource[] {
     return this.listWithout([...this.billable.keys()], listUpstream).filter(
-      ({ terraformResourceType: type }) => type !== DNS_RECORD,
+      (each) => this.listNamedPurchases(each).length === 0,
     );
+  }
+
+  private listNamedPurchases(record: TerraformResource): readonly TerraformResource[] {
+    const holder = this.holders.get(this.targets.get(record) ?? '');
+    return holder !== undefined && this.billable.has(holder) ? [holder] : [];
   }
 
   /** Lists the library's cloud resources that can be created without `purchases`. */
@@ -159,5 +171,7 @@ export function claimAddress(
   address: string | undefined,
 ): void {
   if (address === undefined) return;
-  PurchaseOrder.of(resource).claims.push({ type: resource.terraformResourceType, name, vswitchId, address });
+  const { claims, holders } = PurchaseOrder.of(resource);
+  claims.push({ type: resource.terraformResourceType, name, vswitchId, address });
+  holders.set(address, resource);
 }

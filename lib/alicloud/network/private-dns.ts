@@ -11,7 +11,7 @@ import { guardStack } from '../../core/terraform/guards/guards';
 import { assertIdentifiers } from '../../core/terraform/names/identifiers';
 import { recordDnsName } from '../../core/tls/client-names';
 import { IngressRegistry } from '../access/ingress-registry';
-import { markRejectable } from '../account/purchase-order';
+import { markRejectable, PurchaseOrder } from '../account/purchase-order';
 import { OPTIONS } from '../options.generated';
 import { applyOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';
@@ -137,6 +137,7 @@ abstract class PrivateDnsRecords extends Construct implements IPrivateDns, ITopo
       ttl: this.ttlSeconds,
     });
     applyOverrides(this.overrides, [record]);
+    PurchaseOrder.of(record).addRecord(record, value);
     const attachments = this.node.children.filter(({ node }) => node.id === ATTACHMENT_ID);
     IngressRegistry.of(this).add({ from: full, to: value, parts: [record, ...attachments] });
     return full;

@@ -1,14 +1,17 @@
+import { parseSecretTimes, SECRET_TIMES_PATH } from '../../core/model/secrets/secret-times';
 import { BUNDLE_PATH, bundleOf, UNPACK_PATH } from '../../core/node/bundle';
 import { ContainerSettings, SETTINGS_LABEL, differingSettings } from '../../core/node/container-options';
 import { AgentError } from '../../rollout/agent/agent-error';
 import { Engine, engineReason } from '../../rollout/agent/engine/engine';
 import { FileCopy } from '../../rollout/agent/files/copies';
 import { DataFolder } from '../../rollout/agent/files/data-folder';
+import { secretTimesCopies } from '../../rollout/agent/files/declared-copies';
 import { SerialQueue } from '../../rollout/agent/process/serial-queue';
 import { DeclaredHost, DeclaredService } from '../../rollout/agent/request';
 import { mayChangeImage } from '../../rollout/agent/service/change-checks';
 import { ContainerService } from '../../rollout/agent/service/container-service';
 import { otherMainService } from '../../rollout/agent/service/main-service';
+import { assertNoOlderTimes } from '../../rollout/agent/service/older-secrets';
 import { StateCopy } from '../../rollout/agent/service/previous-state';
 import { ReadyTimeout } from '../../rollout/agent/service/ready-timeout';
 import { ServiceState } from '../../rollout/rules/control';
@@ -61,9 +64,19 @@ export class DockerService extends ContainerService {
       ...(process.env[REPLACED_HOST_VARIABLE] === this.host.name ? ['by command'] : []),
     ];
     await this.recordImageChange(mayChangeImage(settings));
-    if (status !== 'running' || !(await this.network.reaches(place)))
-      return { presence: 'down', settings, current: false, fullStop: [] };
-    return this.inspectRunning(settings);
+    const state: ServiceState =
+      status === 'running' && (await this.network.reaches(place))
+        ? await this.inspectRunning(settings)
+        : { presence: 'down', settings, current: false, fullStop: [] };
+    if (state.presence === 'down') {
+      const { stdout: archive } = await this.engine.run([
+        'cp',
+        `${this.container}:${SECRET_TIMES_PATH}`,
+        '-',
+      ]);
+      assertNoOlderTimes(this.declared, parseSecretTimes(/\{.*\}/.exec(archive)?.[0] ?? ''));
+    }
+    return state;
   }
 
   public override async restart(): Promise<void> {
@@ -80,9 +93,8 @@ export class DockerService extends ContainerService {
   }
 
   public override replace(): Promise<void> {
-    return this.turns.take(() =>
-      this.recreate(this.declared.settings, this.firstFiles(this.delivered, this.secrets)),
-    );
+    const files = [...this.delivered, ...secretTimesCopies(this.declared)];
+    return this.turns.take(() => this.recreate(this.declared.settings, this.firstFiles(files, this.secrets)));
   }
 
   /** Keeps the copy in this process, because a new container has none of the files. They are all text. */

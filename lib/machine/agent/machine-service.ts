@@ -1,8 +1,10 @@
+import { parseSecretTimes, SECRET_TIMES_PATH } from '../../core/model/secrets/secret-times';
 import { shellQuote } from '../../core/node/container-options';
 import { HOST_DIRECTORY, serviceFolder } from '../../core/node/machine-folders';
 import { ContainerState } from '../../rollout/agent/engine/engine';
 import { CLUSTER_ID_SCRIPT, DataFolder, dataFoldersOf } from '../../rollout/agent/files/data-folder';
 import { ContainerService } from '../../rollout/agent/service/container-service';
+import { assertNoOlderTimes } from '../../rollout/agent/service/older-secrets';
 import { StateCopy } from '../../rollout/agent/service/previous-state';
 import { ServiceState } from '../../rollout/rules/control';
 import { commandLine, DELIVERY_SECONDS, scriptCommand } from './commands';
@@ -49,6 +51,11 @@ export class MachineService extends ContainerService {
     const state: ServiceState = differing.includes(NEW_UNIT)
       ? { presence: 'absent', settings: [], current: false, fullStop: [] }
       : await this.inspectRunning(differing);
+    if (state.presence === 'down') {
+      const path = serviceFolder(SECRET_TIMES_PATH, this.service.folder);
+      const { stdout } = await this.host.machine.exec(commandLine('cat', path));
+      assertNoOlderTimes(this.declared, parseSecretTimes(stdout));
+    }
     this.host.recordRunning?.(this.name, state.presence === 'running');
     return changesMachine === true ? { ...state, changesMachine } : state;
   }

@@ -14,6 +14,7 @@ import { planPolicies } from './policy-plan';
 import { parseOtherStacks } from './records';
 import { ManagementRequest, toDriftSource } from './request';
 import { applySafePolicies } from './safe-policies';
+import { recordSecretTimes } from './secret-times-record';
 import { fillInSecrets, maskSecrets } from './secrets';
 import { assertNoOmissions } from './unset-options';
 import { closeConnections, groupByUser } from './user-access';
@@ -37,10 +38,12 @@ export async function declare(request: ManagementRequest, io: RollOutIo, only?: 
   if (isEmpty && request.owner === undefined) return;
   try {
     const timeoutSeconds = isEmpty ? 0 : request.timeoutSeconds;
-    const work = async (ask: ApiCaller): Promise<readonly string[]> =>
-      only === undefined
+    const work = async (ask: ApiCaller): Promise<readonly string[]> => {
+      await recordSecretTimes(request, ask);
+      return only === undefined
         ? sendAll(request, document, ask, io)
         : applyOnlyUsers(document, only, ask, await readManaged(request, document, ask));
+    };
     const { url, result: lines } = await sendSomewhere({ ...request, timeoutSeconds }, work, io);
     for (const line of [...lines, `declared at ${url}`]) io.print(`${request.name}: ${line}`);
   } catch (error) {

@@ -52,7 +52,7 @@ export async function runInBroker(
   const readDefinitions = (): object =>
     action === 'plan'
       ? { ...parseWithoutValues(request.definitions), isChanged: own.isChanged }
-      : fillInSecrets(request);
+      : { ...fillInSecrets(request), secretTimes: request.secretTimes };
   // A destroy ignores the code of other stacks, since they may be destroyed too.
   const input = JSON.stringify({
     ...(action === 'destroy' ? {} : { ...readDefinitions(), otherStacks }),

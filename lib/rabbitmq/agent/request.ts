@@ -29,6 +29,8 @@ export interface DeclarationsRequest {
   readonly otherStacks?: string;
   /** The values must never be printed. */
   readonly secrets: readonly { readonly name: string; readonly value: string }[];
+  /** The `SecretTimes` of `secrets`, as JSON. @default none is generated */
+  readonly secretTimes?: string;
 }
 
 /** A request to apply declarations through the management API. */

@@ -13,12 +13,15 @@ const BROKER_PARAMETERS: ReadonlyMap<string, string> = new Map([
   ['cdktf_brokers_declared', 'a deploy lists there what it has declared'],
   ['cdktf_brokers_managed', 'other stacks list there what they have declared'],
   ['cdktf_brokers_policy', 'a deploy records the values of a policy there'],
+  ['cdktf_brokers_times', 'other stacks record there when their secrets were generated'],
   ['cdktf_brokers_users', 'a deploy records the declared users there'],
 ]);
 
 /** Returns why a global parameter cannot be declared, if so. The name of a record ends with an id. */
 export function findReservation(name: string): string | undefined {
-  return BROKER_PARAMETERS.get(name.replace(/^(cdktf_brokers_(?:declared|managed|policy|users))_.*/, '$1'));
+  return BROKER_PARAMETERS.get(
+    name.replace(/^(cdktf_brokers_(?:declared|managed|policy|times|users))_.*/, '$1'),
+  );
 }
 
 /**

@@ -9,6 +9,7 @@ import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { InputTemplate } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { listDeclaredSecrets } from '../../rollout/delivery/secret-list';
+import { renderSecretTimes } from '../../rollout/delivery/secret-times';
 import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
 import { summariseDeclarations } from '../../rollout/delivery/summary-lines';
 import { DeclarationsInput, DeclarationsRequest, ManagementRequest, PlatformRequest } from '../agent/request';
@@ -60,7 +61,10 @@ export abstract class DeclarationsDeploy extends Construct {
         stack: TerraformStack.of(this).node.id,
         ...transport(request),
         definitions: definitionsFile(document).text,
-        ...omitUndefined({ otherStacks: renderOtherStacks(this) }),
+        ...omitUndefined({
+          otherStacks: renderOtherStacks(this),
+          secretTimes: renderSecretTimes(TerraformStack.of(this), secrets),
+        }),
         secrets: secrets.map((each) => ({ name: each.name, value: request.secret(each.secret) })),
       }),
     );

@@ -16,6 +16,7 @@
 stack([Action, Path], Context) ->
   rabbit:is_running() orelse fail(1, "the broker is not running: try again when the cluster is healthy", []),
   {_, Definitions} = rabbitmq_items:read(Path),
+  Action =:= "drift" orelse rabbitmq_secret_times:record(Definitions),
   run(list_to_atom(Action), Definitions, Context).
 
 -spec run(drift | destroy | declare | repair, rabbitmq_items:definitions(), rabbitmq_node:context()) -> term().

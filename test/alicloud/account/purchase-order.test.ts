@@ -87,9 +87,13 @@ it('makes purchases wait for the firewall rules through one step, which has no t
   expect(Object.keys(graph.findBlock(step) ?? {}).filter((key) => key !== '//')).toEqual(['depends_on']);
 });
 
-it('lets no load balancer wait for a DNS record, which would be a cycle after a change of its kind', () => {
-  const before = graph.follow(listBlocks(/^alicloud_[ns]lb_load_balancer\./));
-  expect(listBlocks(/^alicloud_pvtz_zone_record\./).filter((each) => before.has(each))).toEqual([]);
+it('buys load balancers after the DNS records of hosts, and before those of their own addresses', () => {
+  const balancers = listBlocks(/^alicloud_[ns]lb_load_balancer\./);
+  const before = graph.follow(balancers);
+  const later = listBlocks(/^alicloud_pvtz_zone_record\./).filter((each) => !before.has(each));
+  expect(
+    later.map((each) => balancers.filter((balancer) => graph.follow(each).has(balancer)).length),
+  ).toEqual([1, 1]);
 });
 
 it('buys the gateway of a stack without machines after its rules, except one that needs the purchase', () => {

@@ -2,6 +2,7 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { must } from '../../../scripts/command';
 import { DeployedRow } from '../contract/deployed-row';
 import { Login } from '../contract/row';
 
@@ -45,6 +46,18 @@ it("rotates one user's derived password alone", async () => {
   expect(await listAdmitted(before)).toEqual(['app', 'billing']);
   expect(await listAdmitted(await readLogins())).toEqual(USERS);
   await cluster.expectEmptyPlan();
+});
+
+it('delivers no older password to new containers, or while all hosts are down', async () => {
+  const newest = readFileSync(cluster.stateFile, 'utf8');
+  await must('docker', 'rm', '--force', ...cluster.servers);
+  await cluster.mustApply();
+  await must('docker', 'stop', ...cluster.servers);
+  writeFileSync(cluster.stateFile, older);
+  expect(await cluster.errorOf({})).toContain('the Terraform state has an older value of');
+  writeFileSync(cluster.stateFile, newest);
+  await cluster.mustApply();
+  expect(await listAdmitted(before)).toEqual(['app', 'billing']);
 });
 
 it('delivers no older password from a restored state, which adopt brings up to date', async () => {

@@ -24,7 +24,7 @@ export function secretCopies({ secrets }: DeclaredService): readonly (FileCopy &
   }));
 }
 
-function secretTimesCopies({ secretTimes: text }: DeclaredService): readonly FileCopy[] {
+export function secretTimesCopies({ secretTimes: text }: DeclaredService): readonly FileCopy[] {
   return text === undefined ? [] : [{ to: SECRET_TIMES_PATH, text, mode: 0o644 }];
 }
 

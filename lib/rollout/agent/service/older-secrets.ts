@@ -7,6 +7,7 @@ import {
 } from '../../../core/model/secrets/secret-times';
 import { SECRETS_DIRECTORY } from '../../../core/model/hosts/service';
 import { AgentError } from '../agent-error';
+import { DeclaredService } from '../request';
 import { Container, describeFailure } from './service-command';
 
 /** Reads when the generated secrets of a running container got their values. */
@@ -22,14 +23,26 @@ export async function readSecretTimes({ engine, container }: Container): Promise
  * @throws AgentError if it has a newer value of a generated secret than the state
  */
 export async function assertNoOlderSecret(service: Container, differing: ReadonlySet<string>): Promise<void> {
-  const { secretTimes = '', secrets } = service.declared;
-  const isAnyReplaced = secrets.some(({ name }) => differing.has(`${SECRETS_DIRECTORY}/${name}`));
-  if (!differing.has(SECRET_TIMES_PATH) || !isAnyReplaced) return;
-  const older = listNewer(await readSecretTimes(service), parseSecretTimes(secretTimes));
+  const isAnyReplaced = service.declared.secrets.some(({ name }) =>
+    differing.has(`${SECRETS_DIRECTORY}/${name}`),
+  );
+  if (differing.has(SECRET_TIMES_PATH) && isAnyReplaced)
+    assertNoOlderTimes(service.declared, await readSecretTimes(service));
+}
+
+/**
+ * @param held the times of the secrets that are about to be replaced
+ * @throws AgentError if one of them is later than that of the state
+ */
+export function assertNoOlderTimes(
+  { secretTimes = '' }: Pick<DeclaredService, 'secretTimes'>,
+  held: SecretTimes,
+): void {
+  const older = listNewer(held, parseSecretTimes(secretTimes));
   if (older.length === 0) return;
   throw new AgentError(
     `the Terraform state has an older value of ${older.join(', ')} than the hosts, so an old secret would work ` +
-      'again. Deploy with the newest state. If that is lost, run npx cdktf-brokers adopt, rotate a key that is named here, ' +
-      'and deploy again',
+      'again. Deploy with the newest state. If that is lost, npx cdktf-brokers adopt takes the passwords of a ' +
+      'stack from its running hosts. Run npx cdktf-brokers rotate for any secret that is then still named here',
   );
 }
