@@ -1,6 +1,6 @@
 import { IResolveContext, ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
-import { GroupSpec, HostSpec, secretsOf, severalServices } from '../core/model/hosts/host';
+import { GroupSpec, HostSpec, severalServices } from '../core/model/hosts/host';
 import { needsOf } from '../core/model/hosts/image-needs';
 import { omitUndefined } from '../core/model/options/options';
 import { hasExpression } from '../core/model/options/unresolved';
@@ -19,7 +19,7 @@ import { GroupAccess } from '../rollout/delivery/group-access';
 import { checkHostsInPlan } from '../rollout/delivery/host-check';
 import { ComputedValue } from '../rollout/delivery/input-template';
 import { RequestFile } from '../rollout/delivery/request-file';
-import { secretsDigest } from '../rollout/delivery/secrets';
+import { renderRevision, REPAIRS } from '../rollout/delivery/shown-group';
 import { ProviderIdentity } from './agent/api/credentials';
 import type { ImageChecks } from './agent/images/image-checks';
 import { EcsInput } from './agent/input';
@@ -82,10 +82,6 @@ export class MachineRollOut extends Construct {
     super(scope, id);
     this.request = new RequestFile(this, 'request', props.spec, (spec) => this.declare(spec));
     const { spec, machines, members, after, agent, renderPlanDiff } = props;
-    const digest = secretsDigest(this, 'secrets', () => [
-      ...secretsOf(spec().hosts),
-      ...machines.flatMap(({ userData }) => userData.machineSecrets),
-    ]);
     const memberships = new MachineMemberships(this, 'machines', {
       ...props,
       request: this.request,
@@ -93,9 +89,8 @@ export class MachineRollOut extends Construct {
     });
     const hosts = this.createHosts([...members, ...memberships.all]);
     dependAtSynth(hosts, props.advertisedIngress);
-    const steps = [digest, hosts];
     const follows = [
-      ...steps.map(({ address }) => `${address}.id`),
+      `${hosts.address}.id`,
       // A replaced machine or disk starts a roll-out.
       ...machines
         .flatMap(({ instance, diskAttachment }) => [instance, diskAttachment])
@@ -117,13 +112,13 @@ export class MachineRollOut extends Construct {
       input: { firewall: props.firewall, identity: () => ComputedValue.fromArguments(this.role()) },
     });
     const triggers = {
-      follows: `\${sha256(join(" ", [${follows.join(', ')}]))}`,
-      state: triggerWhile([...this.listConditions(), ...check.rollOut], 'serve'),
+      ...renderRevision(this.request.hostsDigest, follows),
+      [REPAIRS]: triggerWhile([...this.listConditions(), ...check.rollOut], 'serve'),
       ...record.triggers,
     };
     this.ready = new TerraformData(this, 'hosts-serve', {
       triggersReplace: Lazy.anyValue({ produce: (context) => ({ ...triggers, ...renderPlanDiff(context) }) }),
-      dependsOn: dependsOn(this, [...steps, ...members, ...after]),
+      dependsOn: dependsOn(this, [hosts, ...members, ...after]),
       provisioners: [
         agent.onCreate(
           'roll-out',

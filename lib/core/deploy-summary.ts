@@ -3,16 +3,13 @@ import { Construct } from 'constructs';
 import { withCommandPrefix } from './model/command-prefix';
 import { shellQuote } from './node/container-options';
 import { SummaryClients, summaryEntriesIn } from './summary-entries';
-import { PlanSummary } from './terraform/blocks/plan-summary';
 import { terraformText, TOKEN } from './terraform/expressions/text';
 import { guardStack } from './terraform/guards/guards';
 
 const WARNING: string = AnnotationMetadataEntryType.WARN;
 
 /**
- * Ends each plan with a few lines for each changed cluster: its hosts and version, and what restarts.
- *
- * Also adds three outputs that are printed at the end of every deploy. None contains a secret.
+ * Adds three outputs that are printed at the end of every deploy. None contains a secret.
  * - `addresses`: where the clients of each cluster connect, and its web page if that can be reached.
  * - `next`: the commands that print their credentials.
  * - `notices`: the synth's warnings and any remaining manual steps, such as firewall ports to open.
@@ -20,26 +17,11 @@ const WARNING: string = AnnotationMetadataEntryType.WARN;
  * It covers the whole stack, including constructs that are added later, and adding it restarts nothing.
  * `npx cdktf output` prints the outputs again. They do not include what a deploy finds on the hosts: that is
  * in the deploy's log, and `status` and `check` report the current state.
- *
- * The lines of a plan compare the code with the last successful deploy that had a summary. Without one, they
- * read `(known after apply)`. After a failed deploy, they list all possible effects.
- *
- * Further up in the plan, each group's roll-out resource shows the changed files and container settings. The
- * key above a changed line names the effect, such as `restarts_one_host_at_a_time`. The keys of a newly added
- * host or service cause no restart, and a key below `machines` applies to all services of the machine. Values
- * that all hosts share appear once, under `all hosts`, with `<host>` and `<address>` for each host's own. For
- * a secret, the plan shows only that it changes.
- *
- * Above 500 definitions, RabbitMQ's are listed by name only. If a deploy failed before a group's roll-out
- * began, the next diff shows that group's files in full. Hosts that a failed deploy did not reach need no
- * restart when the change is reverted. A deploy may also do more than the diff shows: it starts services that
- * are down, and finishes the restarts of a failed deploy.
  */
 export class DeploySummary extends Construct {
   public constructor(scope: Construct, id: string) {
     super(scope, id);
     guardStack(this);
-    PlanSummary.addTo(this);
     const stack = TerraformStack.of(this);
     // CDKTF prints nested outputs after those of the stack itself, in alphabetical order.
     for (const [name, linesOf] of Object.entries({ addresses, next, notices })) {

@@ -3,7 +3,6 @@ import { AssetType, TerraformAsset } from 'cdktf';
 import { Construct } from 'constructs';
 import { NeededImage } from '../core/model/hosts/image-needs';
 import { SoftwareSpec } from '../core/model/hosts/service';
-import { terraformText } from '../core/terraform/expressions/text';
 import { assertIdentifiers } from '../core/terraform/names/identifiers';
 import { BuildSpec } from '../images/build-spec';
 import { ImageSelector } from '../images/image-selector';
@@ -27,14 +26,6 @@ export class EngineImages {
 
   public get neededImages(): readonly NeededImage[] {
     return [...this.byName.values()].map(({ needed }) => needed);
-  }
-
-  /** The requirements as a plan shows them. They are checked again when this changes. */
-  public get shown(): readonly string[] {
-    return this.neededImages.map(({ name, needs, openFiles }) => {
-      const limit = openFiles === undefined ? [] : [`${openFiles.count} open files`];
-      return `${name}: ${terraformText([...Object.keys(needs), ...limit].join(', '))}`;
-    });
   }
 
   /** Describes the images that the deploy builds, and where their build files are next to the stack. */

@@ -2,10 +2,10 @@ import { describeJavaProduct } from '../core/model/hosts/components';
 import { javaServer, programs } from '../core/model/hosts/image-needs';
 import { privateFile, readableFile, serverService } from '../core/model/hosts/server-service';
 import { PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { shownByItem, shownBySetting } from '../core/model/hosts/shown-parts';
 import { tcpPort } from '../core/model/network/ports';
 import { SecretForm } from '../core/model/secrets/secret-form';
 import { ISecret } from '../core/model/secrets/secret';
-import { shortDigest } from '../core/model/text/digest';
 import { javaFailures } from '../core/node/java-failure';
 import { pythonProgram } from '../core/node/program';
 import { pythonModule } from '../core/node/python-module';
@@ -95,7 +95,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     stopTimeoutSeconds: 120,
     reservedMemoryMiB: memoryMiB[role],
     files: [
-      privateFile(PROPERTIES, server.serverProperties, effect, 'kafka'),
+      shownBySetting(privateFile(PROPERTIES, server.serverProperties, effect, 'kafka')),
       readableFile('/etc/kafka/log4j2.properties', renderLog4j2Properties(settings.logFormat), 'restart'),
       readableFile('/etc/kafka/cluster.json', server.clusterJson, 'none'),
     ],
@@ -136,7 +136,7 @@ export function withDeclarations(
 ): ServiceSpec {
   return {
     ...broker,
-    files: [...broker.files, readableFile('/etc/kafka/declared.json', declaredJson, 'none')],
+    files: [...broker.files, shownByItem(readableFile('/etc/kafka/declared.json', declaredJson, 'none'))],
     restartCauseFiles: [PROPERTIES],
     scripts: [
       ...broker.scripts,
@@ -161,12 +161,11 @@ export function withDeclarations(
 
 /** Lets a dedicated controller run `CHECK_TOPICS`. The diff shows the topics only with the brokers. */
 export function withTopicCheck(controller: ServiceSpec, topicsJson: string): ServiceSpec {
-  const shownAs = { digest: shortDigest(topicsJson) };
   return {
     ...controller,
     files: [
       ...controller.files,
-      { ...readableFile('/etc/kafka/declared.json', topicsJson, 'none'), shownAs },
+      { ...readableFile('/etc/kafka/declared.json', topicsJson, 'none'), shownAs: {} },
     ],
     scripts: [...controller.scripts, ...listDeclarationScripts()],
   };

@@ -1,5 +1,6 @@
 import { privateFile, readableFile } from '../core/model/hosts/server-service';
 import { FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { shownByChecksum } from '../core/model/hosts/shown-parts';
 import { tcpPort } from '../core/model/network/ports';
 import { Login } from '../core/model/secrets/login';
 import { ISecret, NamedSecret, secretPlaceholder } from '../core/model/secrets/secret';
@@ -83,9 +84,11 @@ export function victoriaMetrics({
     ports: [{ ...tcpPort('pages', pages, 'clients'), isForOperators: true }],
     files: [
       jsonFile('scrape.json', { scrape_configs: jobs }),
-      readableFile(`${FOLDER}/dashboards/states.json`, renderStates(views), 'none'),
+      shownByChecksum(readableFile(`${FOLDER}/dashboards/states.json`, renderStates(views), 'none')),
       ...views.map((view) =>
-        readableFile(`${FOLDER}/dashboards/${dashboardName(view)}.json`, renderDashboard(view), 'none'),
+        shownByChecksum(
+          readableFile(`${FOLDER}/dashboards/${dashboardName(view)}.json`, renderDashboard(view), 'none'),
+        ),
       ),
       ...secrets.map(passwordFile),
     ],

@@ -2,7 +2,8 @@ import { describeProgram } from '../core/model/hosts/components';
 import { HostAlias } from '../core/model/hosts/host';
 import { programs, serverOf } from '../core/model/hosts/image-needs';
 import { privateFile, readableFile, serverService } from '../core/model/hosts/server-service';
-import { Command, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { ChangeEffect, Command, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { shownBySetting } from '../core/model/hosts/shown-parts';
 import { tcpPort } from '../core/model/network/ports';
 import { SecretForm } from '../core/model/secrets/secret-form';
 import { ResolvedTls } from '../core/model/tls/tls';
@@ -88,8 +89,8 @@ export function valkeyService(
     stopTimeoutSeconds: 60,
     reservedMemoryMiB: isServer ? memoryMiB : SENTINEL_MIB,
     files: [
-      privateFile(confPath, conf, 'reload'),
-      privateFile('/etc/valkey/users.acl', renderUsersAcl(role, accounts), 'reload'),
+      shownBySetting(privateFile(confPath, conf, 'reload'), /^((?:sentinel )?\S+) (.*)$/gm),
+      aclFile('users.acl', role, accounts, 'reload'),
       scriptsFile('members', members),
     ],
     restartCauseFiles: [confPath],
@@ -166,11 +167,7 @@ function withHandOver(server: ServiceSpec, group: ValkeyGroup): ServiceSpec {
       scriptsFile('down-after', `${settings.downAfterMilliseconds}\n`),
       scriptsFile('failover-timeout', `${failoverTimeoutOf(settings)}\n`),
       scriptsFile('limits', renderLimits(settings)),
-      privateFile(
-        '/etc/valkey/sentinel-users.acl',
-        renderUsersAcl('sentinel', accountsOn(group, 'sentinel')),
-        'none',
-      ),
+      aclFile('sentinel-users.acl', 'sentinel', accountsOn(group, 'sentinel'), 'none'),
     ],
     scripts: [
       ...server.scripts,
@@ -197,4 +194,18 @@ function accountsOn({ accounts }: ValkeyGroup, role: ValkeyRole): readonly Accou
 /** Describes a file that only the scripts read. */
 function scriptsFile(name: string, text: string): FileSpec {
   return readableFile(`/etc/valkey/${name}`, text, 'none');
+}
+
+/** A diff shows each user with its rules. */
+function aclFile(
+  name: string,
+  role: ValkeyRole,
+  accounts: readonly Account[],
+  effect: ChangeEffect,
+): FileSpec {
+  const users = accounts.map(
+    ({ name: user, rules }) => [`user ${user} of the ${role}s`, rules[role].join(' ')] as const,
+  );
+  const file = privateFile(`/etc/valkey/${name}`, renderUsersAcl(role, accounts), effect);
+  return { ...file, shownAs: Object.fromEntries(users) };
 }

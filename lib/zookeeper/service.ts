@@ -2,6 +2,7 @@ import { describeJavaProduct } from '../core/model/hosts/components';
 import { javaServer, programs } from '../core/model/hosts/image-needs';
 import { privateFile, readableFile, serverService } from '../core/model/hosts/server-service';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { shownBySetting } from '../core/model/hosts/shown-parts';
 import { clientPort, tcpPort } from '../core/model/network/ports';
 import { Login } from '../core/model/secrets/login';
 import { SecretForm } from '../core/model/secrets/secret-form';
@@ -69,7 +70,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
     stopTimeoutSeconds: 30,
     reservedMemoryMiB: memoryMiB,
     files: [
-      readableFile('/etc/zookeeper/zoo.cfg', servers.zooCfg, 'restart'),
+      shownBySetting(readableFile('/etc/zookeeper/zoo.cfg', servers.zooCfg, 'restart')),
       privateFile('/etc/zookeeper/jaas.conf', renderJaasConf(servers.users), 'restart', 'zookeeper'),
       readableFile('/etc/zookeeper/logback.xml', renderLogbackXml(logFormat), 'restart'),
       readableFile('/etc/zookeeper/ensemble.json', servers.ensembleJson, 'none'),

@@ -7,7 +7,8 @@ import { Secret } from '../../lib/core/secret';
 import { TerraformData } from '../../lib/core/terraform/blocks/terraform-data';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
-import { shownMachine, shownService } from '../rollout/requests';
+import { EFFECTS } from '../../lib/rollout/delivery/effects';
+import { shownGroup } from '../rollout/requests';
 import { broker, platformIn, topology } from './ecs-fixture';
 import { Arguments, ofType, Resources, resourcesOf, stackOf } from './synthesis';
 
@@ -147,13 +148,13 @@ describe('a broker', () => {
   });
 
   it('shows its files as text and its scripts by digest in a diff, without a secret', () => {
-    const { files = {}, scripts: own } = shownService(made, 'rabbitmq-1');
-    const scripts = { ...own, ...shownMachine(made, 'rabbitmq-1')['scripts'] } as Record<string, string>;
-    expect(files['/etc/hosts']).toBe('10.0.0.11 rabbitmq-1\n10.0.1.12 rabbitmq-2\n10.0.2.13 rabbitmq-3\n');
-    expect(Object.values(files).join()).toContain('@@secret:erlang-cookie@@');
-    expect(Object.keys(scripts)).toContain('rabbitmq-ready');
-    expect(Object.keys(scripts)).toContain('/opt/brokers/host/prepare');
-    expect(Object.values(scripts).filter((digest) => !/^[0-9a-f]{12}$/.test(digest))).toEqual([]);
+    expect(shownGroup(made, 'rabbitmq-1')).toMatchObject({
+      [EFFECTS.restart]: { 'file /var/lib/rabbitmq/.erlang.cookie': '@@secret:erlang-cookie@@' },
+      [EFFECTS.noRestart]: {
+        'file /etc/hosts': ['10.0.0.11 rabbitmq-1', '10.0.1.12 rabbitmq-2', '10.0.2.13 rabbitmq-3'],
+        'checksum of scripts': expect.stringMatching(/^[\da-f]{12}$/) as string,
+      },
+    });
   });
 });
 

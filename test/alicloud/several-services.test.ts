@@ -12,7 +12,8 @@ import { boxOf } from '../../lib/diagram/boxes';
 import { diagramOf } from '../../lib/diagram/diagram';
 import { group, host, service } from '../docker/fixture';
 import { TwoServices } from '../e2e/support/two-services';
-import { shownMachine, shownService } from '../rollout/requests';
+import { EFFECTS } from '../../lib/rollout/delivery/effects';
+import { shownGroup } from '../rollout/requests';
 import { BROKER, platformIn } from './ecs-fixture';
 import { ofType, Resources, resourcesOf, stackOf } from './synthesis';
 import { userDataOf } from './user-data/user-data-document';
@@ -102,21 +103,13 @@ describe('the user data of a host with two services', () => {
 describe('the diff and diagram of a host with two services', () => {
   it('shows files and scripts in a diff by the name of the service', () => {
     const made = resourcesOf(build);
-    const shown = (service: string) => shownService(made, 'two-1', service);
-    expect(shown('page')['files']?.['/etc/page/text']).toBe('hello @@secret:password@@\n');
-    expect(Object.keys(shown('store')['files'] ?? {})).toContain('/etc/store/redis.conf');
-    expect(Object.keys(shownMachine(made, 'two-1')['files'] ?? {}).sort()).toEqual([
-      '/etc/apt/apt.conf.d/99brokers',
-      '/etc/brokers/hosts',
-      '/etc/docker/daemon.json',
-      '/etc/needrestart/conf.d/zz-brokers.conf',
-      '/etc/sysctl.d/zz-brokers.conf',
-      '/opt/brokers/host/settings',
-    ]);
-    expect(Object.keys(shown('store')['scripts'] ?? {})).toEqual([
-      'install-files',
-      'store-entrypoint',
-      'store-ready',
+    const shown = shownGroup(made, 'two-1');
+    expect(JSON.stringify(shown)).toContain('"file /etc/page/text":"hello @@secret:password@@"');
+    expect(shown['system']?.[EFFECTS.restart]).toHaveProperty(['file /etc/docker/daemon.json']);
+    expect(Object.keys(shown[EFFECTS.noRestart] ?? {}).filter((name) => name.includes('scripts'))).toEqual([
+      'checksum of scripts',
+      'checksum of scripts (service store)',
+      'checksum of scripts (system)',
     ]);
   });
 

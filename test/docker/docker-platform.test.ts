@@ -5,7 +5,8 @@ import { NamedSecret } from '../../lib/core/model/secrets/secret';
 import { nodeScript } from '../../lib/core/node/script';
 import { Secret } from '../../lib/core/secret';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { shownService } from '../rollout/requests';
+import { EFFECTS } from '../../lib/rollout/delivery/effects';
+import { shownGroup } from '../rollout/requests';
 import { agentRequests, agentService, agentServices, createdContainer, provisionersOf } from './agent-view';
 import {
   addressOf,
@@ -21,7 +22,15 @@ import {
   volumesIn,
 } from './fixture';
 
-const shown = (resources: Resources) => shownService(resources['terraform_data'], 'app-1');
+/** Merges the values of the diff, regardless of their effect. */
+function shown(resources: Resources): object {
+  const group = shownGroup(resources['terraform_data'], 'app-1');
+  const sections = Object.values(EFFECTS).flatMap((effect) => [
+    group[effect],
+    group['service app']?.[effect],
+  ]);
+  return Object.assign({}, ...sections) as object;
+}
 
 describe('DockerPlatform', () => {
   it('creates a container with a fixed address, a volume and only the requested capabilities', async () => {
@@ -115,7 +124,7 @@ describe('DockerPlatform', () => {
     ];
     platformIn(s).place(() => group(host('app-1', { files })));
     const resources = resourcesOf(s);
-    expect(shown(resources)['files']?.['/etc/long']).toEqual({ 'a $${b}': '1', c: '2' });
+    expect(shown(resources)).toMatchObject({ 'a $${b}': '1', c: '2' });
     const texts = { '/etc/long': `${text}\n`, '/etc/app.conf': 'motd = ${x} %{y}\n' };
     expect(agentService(resources, 'app-1').delivered).toMatchObject({
       '/etc/brokers/delivered/etc/long': texts['/etc/long'],
@@ -145,8 +154,8 @@ describe('DockerPlatform', () => {
     platformIn(s).place(() => group(host('app-1', { environment: { MOTD: '${x}' } })));
     const resources = resourcesOf(s);
     expect(shown(resources)).toMatchObject({
-      environment: { MOTD: '$${x}' },
-      files: { '/etc/app.conf': 'motd = $${x} %%{y}\n' },
+      'environment MOTD': '$${x}',
+      'file /etc/app.conf': 'motd = $${x} %%{y}',
     });
     expect(agentService(resources, 'app-1').settings.environment).toEqual({ MOTD: '${x}' });
     const { files } = await createdContainer(resources, 'app-1');
@@ -174,7 +183,7 @@ describe('DockerPlatform', () => {
     const resources = resourcesOf(s);
     const { files } = await createdContainer(resources, 'app-1');
     expect(files['/opt/brokers/bundle']?.text).toMatch(/no end\n$/);
-    expect(shown(resources)).toMatchObject({ files: { '/etc/open.conf': 'no end\n' } });
+    expect(shown(resources)).toMatchObject({ 'file /etc/open.conf': 'no end' });
   });
 
   it('labels everything that it creates with the stack and the network', async () => {
@@ -228,7 +237,7 @@ describe('DockerPlatform', () => {
     const late = { path: '/etc/app.conf', mode: '0644', owner: 'root', onChange: 'none' } as const;
     platformIn(s).place(() => group(host('app-1', { files: [{ ...late, text }] })));
     text = 'late\n';
-    expect(shown(resourcesOf(s))).toMatchObject({ files: { '/etc/app.conf': 'late\n' } });
+    expect(shown(resourcesOf(s))).toMatchObject({ 'file /etc/app.conf': 'late' });
   });
 
   it('rejects secrets that only a machine of EcsPlatform can fetch, also those that come later', () => {
@@ -260,11 +269,7 @@ describe('DockerPlatform', () => {
       .filter(([, content]) => JSON.stringify(content).includes('terraform_data.cookie.'))
       .map(([id]) => id.replace(/_[0-9A-F]{8}$/, ''));
     // A change of the hash triggers a roll-out.
-    expect(having.sort()).toEqual([
-      'docker_app_first-start',
-      'docker_app_roll-out',
-      'docker_app_secrets-digest',
-    ]);
+    expect(having.sort()).toEqual(['docker_app_first-start', 'docker_app_roll-out']);
     const [rollOut] = provisionersOf(resources, 'roll-out');
     const naming = Object.entries(rollOut?.environment ?? {}).filter(([, text]) =>
       text.includes('cookie.triggers_replace'),

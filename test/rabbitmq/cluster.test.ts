@@ -8,7 +8,8 @@ import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
 import { agentService, agentServices, AgentView } from '../docker/agent-view';
 import { platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
-import { shownService } from '../rollout/requests';
+import { EFFECTS } from '../../lib/rollout/delivery/effects';
+import { deliveredTexts, shownGroup } from '../rollout/requests';
 
 function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): RabbitMqCluster {
   return new RabbitMqCluster(s, 'orders', {
@@ -20,9 +21,7 @@ function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): 
 
 /** A file of a node as it appears in the diff. */
 function file(resources: Resources, node: string, path: string): string {
-  const { files } = shownService(resources['terraform_data'], node) as {
-    files: Record<string, string>;
-  };
+  const files = deliveredTexts(resources['terraform_data'], node);
   const text = files[path];
   if (text === undefined) throw new Error(`${node} has no ${path}`);
   return text;
@@ -91,15 +90,12 @@ describe('RabbitMqCluster', () => {
       brokers.addQueue(`q${number}`);
       brokers.addBinding({ source: 'amq.topic', destination: `q${number}`, routingKey: 'k' });
     }
-    const files = shownService(resourcesOf(s)['terraform_data'], 'orders-1') as {
-      files: Record<string, Record<string, string>>;
-    };
-    const shown = files.files['/etc/rabbitmq/definitions.json'] ?? {};
+    const shown = shownGroup(resourcesOf(s)['terraform_data'], 'orders-1')[EFFECTS.noRestart] ?? {};
     expect(Object.keys(shown).filter((name) => name.includes(' q260 '))).toEqual([
-      'binding amq.topic to queue q260 by "k" in /',
+      "binding amq.topic to queue q260 by 'k' in /",
       'queue q260 in /',
     ]);
-    expect(JSON.parse(shown['queue q260 in /'] ?? '')).toMatchObject({ name: 'q260', durable: true });
+    expect(shown['queue q260 in /']).toBe('x-queue-type quorum');
   });
 
   it('lets the init of its containers pass signals on to the broker, with minimal capabilities', () => {

@@ -4,7 +4,7 @@ import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
 import { platformIn, resourcesOf, stack } from '../docker/fixture';
-import { shownService } from '../rollout/requests';
+import { deliveredTexts } from '../rollout/requests';
 
 const PATTERN = '${trimsuffix(trimprefix(jsonencode("${var.pattern}"), "\\""), "\\"")}';
 
@@ -12,9 +12,7 @@ function declared(declare: (cluster: RabbitMqCluster, s: TerraformStack) => void
   const s = stack();
   const version = RabbitMqVersion.V4_3;
   declare(new RabbitMqCluster(s, 'orders', { platform: platformIn(s), hosts: 1, version }), s);
-  const { files } = shownService(resourcesOf(s)['terraform_data'], 'orders-1') as {
-    files: Record<string, string>;
-  };
+  const files = deliveredTexts(resourcesOf(s)['terraform_data'], 'orders-1');
   const text = files['/etc/rabbitmq/definitions.json'];
   if (text === undefined) throw new Error('there are no definitions');
   return text;

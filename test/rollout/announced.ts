@@ -2,15 +2,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Effect, EFFECTS } from '../../lib/rollout/delivery/effects';
 import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';
-
-type ByHost = Readonly<Record<string, Partial<Record<Effect, unknown>>>>;
+import { ACCESS } from '../../lib/rollout/delivery/shown-texts';
 
 /** The triggers of a group's roll-out, from a synthesised stack or from a state. */
-export interface Triggers {
-  readonly services: Readonly<Record<string, ByHost>>;
-  readonly machines?: ByHost;
+export type Triggers = Readonly<Record<string, Readonly<Record<string, unknown>> | undefined>> & {
   readonly [PLACEMENT]: Readonly<Record<string, string>>;
-}
+};
 
 /** What a diff says about one service on one host. */
 export interface Announcement {
@@ -33,10 +30,12 @@ export function announced(before: readonly Triggers[], after: readonly Triggers[
     const [from, to] = [before, after].map((groups) => groups.find((group) => place in group[PLACEMENT]));
     if (from === undefined) return { service, host, effect: 'starts' };
     if (to === undefined) return { service, host, effect: 'stops' };
-    const valuesOf = (group: Triggers, effect: Effect): unknown[] =>
-      [group.services[service], group.machines].flatMap((byHost) =>
-        ['all hosts', host].map((name) => byHost?.[name]?.[effect]),
-      );
+    const titles = [`service ${service}`, 'system'].flatMap((title) => [title, `${title} on ${host}`]);
+    const valuesOf = (group: Triggers, effect: Effect): unknown[] => [
+      ...titles.map((title) => group[title]?.[effect]),
+      ...(effect === EFFECTS.noRestart ? [group[ACCESS]] : []),
+      ...(effect === EFFECTS.noRestart || !(`service ${service}` in group) ? [group[effect]] : []),
+    ];
     const changed = Object.values(EFFECTS).filter(
       (effect) => !isDeepStrictEqual(valuesOf(from, effect), valuesOf(to, effect)),
     );

@@ -2,6 +2,8 @@ import { TerraformStack, Testing } from 'cdktf';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { INPUT_VARIABLE } from '../../lib/rollout/agent/input';
+import { DeclaredService, readRequest } from '../../lib/rollout/agent/request';
 import { RequestFile } from '../../lib/rollout/delivery/request-file';
 import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';
 import { rollOutsAmong, Triggers } from './announced';
@@ -19,45 +21,49 @@ export function synthWithRequests(stack: TerraformStack, folder = REQUESTS): str
   return text;
 }
 
-/** Values by section and name. */
-export type Shown = Record<string, Record<string, unknown>>;
-
-/** Merges what a roll-out resource shows for all hosts and for `host`, regardless of the effect. */
-function shownFor(group: Triggers | undefined, byHost: object | undefined, host: string): Shown {
-  if (group === undefined || byHost === undefined) throw new Error(`nothing is shown for ${host}`);
-  const [, address = ''] =
-    Object.entries(group[PLACEMENT]).find(([place]) => place.endsWith(` on ${host}`)) ?? [];
-  const text = JSON.stringify(byHost).replaceAll('<host>', host).replaceAll('<address>', address);
-  const { 'all hosts': shared = {}, [host]: own = {} } = JSON.parse(text) as Record<
-    string,
-    Record<string, Shown>
-  >;
-  const joined: Shown = {};
-  for (const sections of [...Object.values(shared), ...Object.values(own)])
-    for (const [name, values] of Object.entries(sections)) joined[name] = { ...joined[name], ...values };
-  return joined;
+interface Step {
+  readonly triggers_replace?: unknown;
+  readonly provisioner?: readonly {
+    readonly 'local-exec': { readonly environment: Record<string, string> };
+  }[];
 }
 
-/** Finds among `resources` the triggers of the roll-out of `host`. */
-function groupOf(resources: object | undefined, host: string): Triggers | undefined {
-  const all = Object.values(resources ?? {}) as { triggers_replace?: unknown }[];
-  return rollOutsAmong(all.map((each) => each.triggers_replace)).find((group) =>
-    Object.keys(group[PLACEMENT]).some((place) => place.endsWith(` on ${host}`)),
+/** Finds among `resources` the roll-out of `host`. */
+function findRollOut(resources: object | undefined, host: string): Step & { triggers_replace: Triggers } {
+  const found = (Object.values(resources ?? {}) as Step[]).find((step) =>
+    rollOutsAmong([step.triggers_replace]).some((group) =>
+      Object.keys(group[PLACEMENT]).some((place) => place.endsWith(` on ${host}`)),
+    ),
   );
+  if (found === undefined) throw new Error(`${host} has no roll-out`);
+  return found as Step & { triggers_replace: Triggers };
 }
 
-/** Finds among `resources` what a plan shows for a service of `host`, by default its first one. */
-export function shownService(resources: object | undefined, host: string, service?: string): Shown {
-  const group = groupOf(resources, host);
-  const [, byHost] =
-    Object.entries(group?.services ?? {}).find(
-      ([name]) => name === (service ?? name) && group?.[PLACEMENT][`${name} on ${host}`] !== undefined,
-    ) ?? [];
-  return shownFor(group, byHost, host);
+/**
+ * Reads a service of `host`, by default its first one, from the request in `REQUESTS`. A value that only
+ * Terraform knows appears as its expression.
+ */
+export function deliveredService(
+  resources: object | undefined,
+  host: string,
+  name?: string,
+): DeclaredService {
+  const { environment = {} } = findRollOut(resources, host).provisioner?.[0]?.['local-exec'] ?? {};
+  const [path = ''] = /requests\/[\w-]+\.json/.exec(environment[INPUT_VARIABLE] ?? '') ?? [];
+  const { hosts } = readRequest({ ...environment }, true, join(REQUESTS, path));
+  const service = hosts
+    .find((each) => each.name === host)
+    ?.services.find((each) => each.name === (name ?? each.name));
+  if (service === undefined) throw new Error(`${host} has no such service`);
+  return service;
 }
 
-/** Finds among `resources` what a plan shows for the machine of `host`. */
-export function shownMachine(resources: object | undefined, host: string): Shown {
-  const group = groupOf(resources, host);
-  return shownFor(group, group?.machines, host);
+/** Returns the texts of that service's files by their paths. */
+export function deliveredTexts(resources: object | undefined, host: string): Record<string, string> {
+  return Object.fromEntries(deliveredService(resources, host).files.map(({ path, text }) => [path, text]));
+}
+
+/** Finds among `resources` what a plan shows for the group of `host`. */
+export function shownGroup(resources: object | undefined, host: string): Triggers {
+  return findRollOut(resources, host).triggers_replace;
 }

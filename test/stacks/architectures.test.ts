@@ -8,7 +8,7 @@ import { LocalStack, LocalStackProps } from '../../stacks/local';
 import { ProdStack } from '../../stacks/prod';
 import { agentServices } from '../docker/agent-view';
 import { Resources, volumesIn } from '../docker/fixture';
-import { shownService, synthWithRequests } from '../rollout/requests';
+import { deliveredTexts, synthWithRequests } from '../rollout/requests';
 import { NETWORK, oneCluster } from './fewest-settings';
 
 const IMAGES = { rabbitmq: { '3.10': 'rabbitmq:3.10', '4.3': 'rabbitmq:4.3' }, proxy: 'proxy:test' };
@@ -31,8 +31,8 @@ function prod(keys: object, top: object = {}): string {
 
 /** The definitions that the first broker imports. */
 function definitions({ resource }: Synthesised): Record<string, readonly Record<string, unknown>[]> {
-  const { files } = shownService(resource['terraform_data'], 'rabbitmq-1');
-  return JSON.parse(files?.['/etc/rabbitmq/definitions.json'] as string) as never;
+  const files = deliveredTexts(resource['terraform_data'], 'rabbitmq-1');
+  return JSON.parse(files['/etc/rabbitmq/definitions.json'] as string) as never;
 }
 
 const imagesIn = ({ resource }: Synthesised): unknown[] =>
@@ -135,8 +135,8 @@ describe('architectures', () => {
     const ram = (nodes: number): unknown => {
       const { resource } = local('ram-nodes', { hosts: nodes });
       return Array.from({ length: nodes }, (_, index) => String(index + 1)).filter((number) => {
-        const { files } = shownService(resource['terraform_data'], `rabbitmq-${number}`);
-        return String(files?.['/etc/rabbitmq/conf.d/zz-20-cluster.conf']).includes('node_type = ram');
+        const files = deliveredTexts(resource['terraform_data'], `rabbitmq-${number}`);
+        return String(files['/etc/rabbitmq/conf.d/zz-20-cluster.conf']).includes('node_type = ram');
       });
     };
     expect([3, 5, 7].map(ram)).toEqual([['2'], ['2', '4'], ['2', '4', '6']]);

@@ -1,8 +1,10 @@
 /** Shows in a diff what an ECS machine gets apart from its services. */
+import { IResolveContext } from 'cdktf';
 import { ENGINE_SETTINGS, UPDATES } from '../../core/node/machine-folders';
 import { EFFECTS } from '../../rollout/delivery/effects';
-import { renderScriptsDiff } from '../../rollout/delivery/shown-group';
-import { DiffEntry, buildDiffSection } from '../../rollout/delivery/shown-texts';
+import { showFile } from '../../rollout/delivery/shown-files';
+import { renderScriptsDiff, renderSecretsDiff, renderValuesDiff } from '../../rollout/delivery/shown-group';
+import { DiffEntry, listDiffEntries } from '../../rollout/delivery/shown-texts';
 import { RolledMachine } from '../machine-roll-out';
 import { UserData } from '../user-data/user-data';
 import { InstanceSpec } from './instance-spec';
@@ -13,6 +15,7 @@ const FILES_THAT_STOP_CONTAINERS: readonly string[] = [ENGINE_SETTINGS, UPDATES]
 
 /** @param hasRollOut whether the agent changes the instance. Otherwise its own resource shows changes */
 export function renderMachineDiff(
+  context: IResolveContext,
   { userData, instanceTraits, hasSnapshots }: RolledMachine,
   { imageId, systemDisk, dataDisk }: InstanceSpec,
   hasRollOut: boolean,
@@ -23,9 +26,10 @@ export function renderMachineDiff(
   const image = instanceTraits.image === undefined ? imageId : undefined;
   return [
     ...renderMachineFilesDiff(userData),
-    ...buildDiffSection(EFFECTS.newMachines, 'machine', { image, os, docker, ...disks }),
-    ...buildDiffSection(EFFECTS.noRestart, 'machine', hasSnapshots ? { hasSnapshots } : {}),
-    ...buildDiffSection(EFFECTS.restart, 'instance', hasRollOut ? instanceTraits : {}),
+    ...renderSecretsDiff(context, EFFECTS.noRestart, userData.machineSecrets),
+    ...renderValuesDiff(EFFECTS.newMachines, 'machine', { image, os, docker, ...disks }),
+    ...renderValuesDiff(EFFECTS.noRestart, 'machine', hasSnapshots ? { hasSnapshots } : {}),
+    ...renderValuesDiff(EFFECTS.restart, 'instance', hasRollOut ? instanceTraits : {}),
   ];
 }
 
@@ -33,10 +37,9 @@ export function renderMachineDiff(
 export function renderMachineFilesDiff({ machineFiles, machineScripts }: UserData): readonly DiffEntry[] {
   return [
     ...machineFiles.flatMap(({ path, text }) =>
-      buildDiffSection(
+      listDiffEntries(
         FILES_THAT_STOP_CONTAINERS.includes(path) ? EFFECTS.restart : EFFECTS.noRestart,
-        'files',
-        { [path]: text },
+        showFile({ path, text }),
       ),
     ),
     ...renderScriptsDiff(machineScripts.map(({ path: name, text }) => ({ name, text }))),

@@ -71,16 +71,13 @@ export async function repairDeclarations(stack: Stack, hasHosts: boolean): Promi
 /** Evaluates the variables that a deploy gives to the agent, unless the state has other declarations. */
 async function prepare(terraform: Terraform, agent: DeclarationsAgent): Promise<PreparedDeclarations> {
   const { name, directory, resource } = agent;
-  const resources = resourcesIn(directory).filter(({ type }) => type === 'terraform_data');
-  const step = resources.find((each) => each.name === resource);
-  const followed = JSON.stringify(step?.values['triggers_replace']);
-  const watched = resources.filter(
-    (each) => each === step || followed.includes(`terraform_data.${each.name}.id`),
+  const step = resourcesIn(directory).find(
+    (each) => each.type === 'terraform_data' && each.name === resource,
   );
   const values = {
     environment: step && agentVariablesOf(step),
-    declared: watched.map((each) => each.values['triggers_replace'] ?? null),
-    deployed: watched.map((each) => `\${terraform_data.${each.name}.triggers_replace}`),
+    declared: step?.values['triggers_replace'] ?? null,
+    deployed: `\${terraform_data.${resource}.triggers_replace}`,
   };
   const found = (await evaluate(terraform, directory, values)) as typeof values | undefined;
   if (found?.environment !== undefined) {

@@ -1,7 +1,6 @@
 /** Reads what a Terraform plan changes. Plans hold secrets, so only addresses leave this file. */
 import { isDeepStrictEqual } from 'node:util';
 import { Block, References, referencesIn } from '../../core/terraform/expressions/references';
-import { PLAN_SUMMARY } from '../../core/terraform/guards/guard-names';
 import { INPUT_VARIABLE } from '../../rollout/agent/input';
 import { agentVariablesOf } from '../../rollout/stack/stack-resources';
 
@@ -59,7 +58,6 @@ export function findPendingChanges(
     .map(({ address }) => address);
   return plan.filter(isChanged).filter((each) => {
     const { address, type, change } = each;
-    if (isSummary(address)) return false;
     if (type !== 'terraform_data')
       return ![address, ...referencesIn(configuration.findBlock(address))].some((one) => gone.includes(one));
     const isRepeated = isDeployStep(each, configuration) || replaced.includes(address);
@@ -76,11 +74,6 @@ export function isDeployStep(
   const values = configuration.findBlock(address) ?? {};
   if (values['provisioner'] === undefined) return reason !== 'replace_because_tainted';
   return INPUT_VARIABLE in agentVariablesOf({ type, name: address, values });
-}
-
-/** Whether `address` only describes the changes of other resources. */
-function isSummary(address: string): boolean {
-  return Object.values(PLAN_SUMMARY).some((name) => address.split('[')[0] === `terraform_data.${name}`);
 }
 
 function hasKnownDifference(before: unknown, after: unknown, unknown: unknown): boolean {

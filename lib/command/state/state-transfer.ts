@@ -6,7 +6,6 @@ import {
   DESTROY_GUARD,
   MOVE_GUARD,
   REMOVAL_GUARD,
-  PLAN_SUMMARY,
   RENAME_GUARDS,
 } from '../../core/terraform/guards/guard-names';
 import { MovedEntry, originSuffix } from '../../core/terraform/names/moved-entries';
@@ -145,8 +144,7 @@ function assertNothingOverwritten({ target, rollOuts }: TransferRequest, moving:
 }
 
 function assertNothingLeft({ source, remaining }: TransferRequest, resources: Resources): void {
-  const disposable = [...OBSOLETE_GUARDS, ...Object.values(PLAN_SUMMARY)];
-  const kept = [...remaining, ...disposable.map((name) => `terraform_data.${name}`)];
+  const kept = [...remaining, ...OBSOLETE_GUARDS.map((name) => `terraform_data.${name}`)];
   const left = resources.filter((each) => isCreated(each) && !kept.includes(blockOf(each)));
   if (left.length === 0) return;
   throw new Error(

@@ -9,7 +9,7 @@ export type Properties = Readonly<Record<string, string | number | boolean>>;
 export type Alternatives = Readonly<Record<string, string>>;
 
 /**
- * Renders a properties file, with the user's properties after ours.
+ * Renders a properties file. Its lines are sorted, so that another order of the user's restarts nothing.
  * @throws ValidationError as `additionsTo`
  */
 export function renderProperties(
@@ -19,7 +19,10 @@ export function renderProperties(
   alternatives: Alternatives = {},
 ): string {
   const added = additionsTo(within, properties, given, alternatives).map(({ name, value }) => [name, value]);
-  return [...Object.entries(properties), ...added].map(([name, value]) => `${name}=${value}\n`).join('');
+  return [...Object.entries(properties), ...added]
+    .map(([name, value]) => `${name}=${value}\n`)
+    .sort()
+    .join('');
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Creates the CA and the certificates of `tls: true`. */
-import { Lazy, TerraformLocal, TerraformStack } from 'cdktf';
+import { Fn, Lazy, TerraformLocal, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { ProductTls } from '../model/product/product';
 import { ISecret } from '../model/secrets/secret';
@@ -12,8 +12,22 @@ const LIFETIME = { validity_period_hours: 3653 * 24, early_renewal_hours: 30 * 2
 /** Tells an address from a name, which may be known only at apply. */
 const IS_ADDRESS = 'can(cidrhost(format("%s/32", name), 0))';
 
+const AUTHORITY_NAME = 'cdktf-brokers CA';
+
 const keys = new WeakMap<ISecret, TlsResource>();
 const times = new WeakMap<TlsResource, TerraformData>();
+const certificates = new Map<string, GeneratedCertificate>();
+
+/** What a diff shows of a generated certificate, as tokens. */
+interface GeneratedCertificate {
+  readonly names: string;
+  readonly expiry: string;
+}
+
+/** @param pem is a token, if `tls: true` has generated the certificate */
+export function findGeneratedCertificate(pem: string): GeneratedCertificate | undefined {
+  return certificates.get(pem);
+}
 
 /** Finds the private key whose replacement gives `secret` a new value, if `tls: true` has generated it. */
 export function findPrivateKey(secret: ISecret): TlsResource | undefined {
@@ -45,27 +59,29 @@ export function generateTls(
   const scope = new Construct(parent, 'Tls');
   const stack = TerraformStack.of(parent).node.id;
   const key = createKey(scope, 'authority-key');
-  const authority = new TlsResource(scope, 'authority', 'self_signed_cert', {
+  const signer = new TlsResource(scope, 'authority', 'self_signed_cert', {
     ...LIFETIME,
     private_key_pem: key.getStringAttribute('private_key_pem'),
     // A client with the CAs of several clusters finds an issuer by its name.
-    subject: { common_name: 'cdktf-brokers CA', serial_number: key.getStringAttribute('id') },
+    subject: { common_name: AUTHORITY_NAME, serial_number: key.getStringAttribute('id') },
     is_ca_certificate: true,
     set_subject_key_id: true,
     allowed_uses: ['cert_signing', 'crl_signing'],
-  }).getStringAttribute('cert_pem');
+  });
+  const authority = recordCertificate(signer, AUTHORITY_NAME);
   const issue = (id: string, uses: readonly string[], listNames: () => readonly string[]): TlsOptions => {
     const own = createKey(scope, `${id}-key`);
+    const names = new TerraformLocal(scope, `${id}-names`, Lazy.anyValue({ produce: listNames }));
     const certificate = new TlsResource(scope, id, 'locally_signed_cert', {
       ...LIFETIME,
-      cert_request_pem: createRequest(scope, id, own, listNames),
+      cert_request_pem: createRequest(scope, id, own, names),
       ca_private_key_pem: key.getStringAttribute('private_key_pem'),
       ca_cert_pem: authority,
       set_subject_key_id: true,
       allowed_uses: ['digital_signature', ...uses],
     });
     return {
-      certificate: certificate.getStringAttribute('cert_pem'),
+      certificate: recordCertificate(certificate, Fn.join(', ', Fn.sort(Fn.distinct(names.asList)))),
       key: toSecret(own.getStringAttribute('private_key_pem_pkcs8'), own),
     };
   };
@@ -82,6 +98,13 @@ export function generateTls(
   };
 }
 
+/** Returns the certificate in PEM. */
+function recordCertificate(resource: TlsResource, names: string): string {
+  const pem = resource.getStringAttribute('cert_pem');
+  certificates.set(pem, { names, expiry: resource.getStringAttribute('validity_end_time') });
+  return pem;
+}
+
 function createKey(scope: Construct, id: string): TlsResource {
   const key = new TlsResource(scope, id, 'private_key', { algorithm: 'ECDSA', ecdsa_curve: 'P256' });
   const time = new TerraformData(scope, `${id}-time`, {
@@ -93,13 +116,7 @@ function createKey(scope: Construct, id: string): TlsResource {
   return key;
 }
 
-function createRequest(
-  scope: Construct,
-  id: string,
-  key: TlsResource,
-  listNames: () => readonly string[],
-): string {
-  const names = new TerraformLocal(scope, `${id}-names`, Lazy.anyValue({ produce: listNames }));
+function createRequest(scope: Construct, id: string, key: TlsResource, names: TerraformLocal): string {
   const select = (condition: string): string =>
     Lazy.stringValue({
       produce: () =>

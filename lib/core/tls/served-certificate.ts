@@ -94,6 +94,7 @@ export function withCertificates(
   // A record outlives the container where the service has a disk.
   const records = service.volumes[0]?.mountPath ?? '/etc/brokers/in-service';
   const list = pairs.map((pair) => `${lineOf(pair, address, records)}\n`).join('');
+  const shownAs = { 'certificates in use': list.replace(/\|.*\n/g, ' ').trim() };
   const cluster = pairs.find(({ ofCluster }) => ofCluster)?.ofCluster;
   return {
     ...service,
@@ -103,7 +104,7 @@ export function withCertificates(
       ...(cluster === undefined ? [] : [PLAIN_PORTS_FILE]),
       ...pairs.flatMap(filesOf),
       // This mode keeps a deploy from delivering the list before the check.
-      { path: CERTIFICATE_LIST_PATH, text: list, mode: '0444', owner: 'root', onChange: 'none' },
+      { path: CERTIFICATE_LIST_PATH, text: list, mode: '0444', owner: 'root', onChange: 'none', shownAs },
     ],
     secrets: [...service.secrets, ...pairs.flatMap(secretsOf), ...listAuthoritySecrets(cluster)],
     scripts: [...service.scripts, nodeScript('certificates')],

@@ -7,6 +7,7 @@
  */
 import { privateFile, readableFile } from '../../core/model/hosts/server-service';
 import { Command, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/hosts/service';
+import { shownByChecksum } from '../../core/model/hosts/shown-parts';
 import { shortDigest } from '../../core/model/text/digest';
 import { pythonModule } from '../../core/node/python-module';
 import { pythonScript } from '../../core/node/script';
@@ -102,7 +103,7 @@ function relay(
       privateFile(RELAY_FILE, text, 'reload', MONITORING_USER),
       // Python reads its code only at the start, so an upgrade of the package must restart the relay.
       readableFile(RELAY_VERSION_FILE, shortDigest(JSON.stringify(scripts)), 'restart'),
-      ...overview,
+      ...overview.map(shownByChecksum),
     ],
     scripts,
     secrets,

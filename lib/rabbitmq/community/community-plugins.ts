@@ -106,7 +106,11 @@ function isCommunityPlugin(plugin: RabbitMqPlugin | CommunityPlugin): plugin is 
  */
 function archiveFile({ name, base64, sha256 }: PluginArchive): FileSpec {
   const text = base64.replace(/.{1,76}/g, '$&\n');
-  return { ...file(`${ARCHIVES}/${name}.ez.base64`, text), shownAs: { sha256 }, onReplace: 'restart' };
+  return {
+    ...file(`${ARCHIVES}/${name}.ez.base64`, text),
+    shownAs: { [`plugin ${name}`]: `SHA-256 ${sha256}` },
+    onReplace: 'restart',
+  };
 }
 
 function file(path: string, text: string): FileSpec {

@@ -1,3 +1,4 @@
+import { describeOptions } from '../../core/model/hosts/shown-parts';
 import { RemovalOptions } from '../../core/model/product/removal-policy';
 
 /** A value of an argument or of a policy's definition. */
@@ -135,42 +136,33 @@ export function renderDefinitions(document: DefinitionsDocument): string {
   return `${JSON.stringify(sortDefinitions(document), null, 2)}\n`;
 }
 
-/** Counts the items of `document`. */
-export function countDefinitions(document: DefinitionsDocument): number {
-  return Object.values(document).flat().length;
-}
-
-/**
- * Renders each item as JSON under a descriptive name, e.g. `queue orders in /`. Terraform compares an object
- * in linear time, but a list in quadratic time.
- */
-export function definitionsByName(document: DefinitionsDocument): Readonly<Record<string, string>> {
-  const {
-    vhosts,
-    users,
-    permissions,
-    policies,
-    exchanges,
-    queues,
-    bindings,
-    parameters = [],
-    topic_permissions: topicPermissions = [],
-    global_parameters: globalParameters = [],
-  } = sortDefinitions(document);
-  const entry = (name: string, item: object): [string, string] => [name, JSON.stringify(item)];
+/** Describes each item for a diff, by a name such as `queue orders in /`. Leaves out what is usual. */
+export function describeDefinitions(document: DefinitionsDocument): Readonly<Record<string, string>> {
+  const sorted = sortDefinitions(document);
+  const { parameters = [], topic_permissions: topics = [], global_parameters: globals = [] } = sorted;
+  const entry = (name: string, options: object): [string, string] => [name, describeOptions(options)];
+  const describeEntity = (kind: string, item: QueueDefinition): [string, string] => {
+    const { vhost, name, durable, arguments: values, ...others } = item;
+    const options = Object.entries({ transient: !durable, ...others }).filter(([, value]) => value !== false);
+    return entry(`${kind} ${name} in ${vhost}`, { ...values, ...Object.fromEntries(options) });
+  };
   return Object.fromEntries([
-    ...vhosts.map((item) => entry(`vhost ${item.name}`, item)),
-    ...users.map((item) => entry(`user ${item.name}`, item)),
-    ...permissions.map((item) => entry(`permission of ${item.user} in ${item.vhost}`, item)),
-    ...policies.map((item) => entry(`policy ${item.name} in ${item.vhost}`, item)),
-    ...exchanges.map((item) => entry(`exchange ${item.name} in ${item.vhost}`, item)),
-    ...queues.map((item) => entry(`queue ${item.name} in ${item.vhost}`, item)),
-    ...bindings.map((item) => entry(nameOfBinding(item), item)),
-    ...parameters.map((item) => entry(`${item.component} ${item.name} in ${item.vhost}`, item)),
-    ...topicPermissions.map((item) =>
-      entry(`topic permission of ${item.user} on ${item.exchange} in ${item.vhost}`, item),
+    ...sorted.vhosts.map(({ name, metadata, ...rest }) => entry(`vhost ${name}`, { ...metadata, ...rest })),
+    ...sorted.users.map(({ name, password, ...rest }) =>
+      entry(`user ${name}`, { password: password === undefined ? undefined : true, ...rest }),
     ),
-    ...globalParameters.map((item) => entry(`global parameter ${item.name}`, item)),
+    ...sorted.permissions.map(({ user, vhost, ...rest }) => entry(`permission of ${user} in ${vhost}`, rest)),
+    ...sorted.policies.map(({ name, vhost, ...rest }) => entry(`policy ${name} in ${vhost}`, rest)),
+    ...sorted.exchanges.map((item) => describeEntity('exchange', item)),
+    ...sorted.queues.map((item) => describeEntity('queue', item)),
+    ...sorted.bindings.map((item) => entry(nameOfBinding(item), {})),
+    ...parameters.map(({ component, name, vhost, value }) =>
+      entry(`${component} ${name} in ${vhost}`, value),
+    ),
+    ...topics.map(({ user, exchange, vhost, ...rest }) =>
+      entry(`topic permission of ${user} on ${exchange} in ${vhost}`, rest),
+    ),
+    ...globals.map(({ name, value }) => entry(`global parameter ${name}`, { value })),
   ]);
 }
 
@@ -178,7 +170,7 @@ export function definitionsByName(document: DefinitionsDocument): Readonly<Recor
 function nameOfBinding(binding: BindingDefinition): string {
   const { vhost, source, destination, destination_type: type, routing_key: key, arguments: values } = binding;
   const headers = Object.keys(values).length === 0 ? '' : ` with ${JSON.stringify(values)}`;
-  return `binding ${source} to ${type} ${destination} by ${JSON.stringify(key)}${headers} in ${vhost}`;
+  return `binding ${source} to ${type} ${destination} by '${key}'${headers} in ${vhost}`;
 }
 
 /** Sorts arguments and settings by name. */

@@ -1,19 +1,22 @@
-import { ITerraformDependable, Lazy, TerraformStack } from 'cdktf';
+import { IResolveContext, ITerraformDependable, Lazy, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { omitUndefined } from '../../core/model/options/options';
 import { NamedSecret } from '../../core/model/secrets/secret';
+import { shortDigest } from '../../core/model/text/digest';
 import { dependsOn, shareDependency } from '../../core/terraform/blocks/dependencies';
 import { TerraformData } from '../../core/terraform/blocks/terraform-data';
 import { terraformText } from '../../core/terraform/expressions/text';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { EFFECTS } from '../../rollout/delivery/effects';
 import { InputTemplate } from '../../rollout/delivery/input-template';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { listDeclaredSecrets } from '../../rollout/delivery/secret-list';
 import { renderSecretTimes } from '../../rollout/delivery/secret-times';
-import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
-import { summariseDeclarations } from '../../rollout/delivery/summary-lines';
+import { SecretConditions } from '../../rollout/delivery/secrets';
+import { showFile } from '../../rollout/delivery/shown-files';
+import { renderRevision, renderSecretsDiff } from '../../rollout/delivery/shown-group';
+import { layOutDiff, listDiffEntries } from '../../rollout/delivery/shown-texts';
 import { DeclarationsInput, DeclarationsRequest, ManagementRequest, PlatformRequest } from '../agent/request';
-import { DefinitionsDocument } from '../config/definitions';
 import { Owner, registerOwner, renderOtherStacks } from '../other-stacks';
 import { definitionsFile } from '../service/cluster-files';
 import { ManagedDeclarations } from './managed-declarations';
@@ -80,13 +83,21 @@ export abstract class DeclarationsDeploy extends Construct {
   ): TerraformData {
     const { declarations } = this.props;
     const secrets = (): readonly NamedSecret[] => declarations().secrets;
-    const digest = secretsDigest(this, 'secrets-digest', secrets);
-    const produce = (): object => ({
-      follows: digest.id,
-      owner: this.owner.id,
-      ...triggers,
-      definitions: renderDefinitionsForPlan(declarations().document),
-    });
+    const produce = (context: IResolveContext): object => {
+      const { name } = this.props;
+      const definitions = definitionsFile(declarations().document);
+      const values = [
+        ...listDiffEntries(EFFECTS.noRestart, showFile(definitions)),
+        ...renderSecretsDiff(context, EFFECTS.noRestart, secrets()),
+      ];
+      return {
+        name: terraformText(`declarations on ${name}`),
+        ...renderRevision(shortDigest(String(context.resolve(definitions.text))), []),
+        owner: this.owner.id,
+        ...triggers,
+        ...layOutDiff(context, [{ title: name, hosts: [{ name, address: name, values }] }]),
+      };
+    };
     const step = new TerraformData(this, 'declarations', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: dependsOn(this, after),
@@ -95,16 +106,6 @@ export abstract class DeclarationsDeploy extends Construct {
     new SecretConditions(this, 'secret-conditions', step, secrets);
     listDeclaredSecrets(this, this.props.name, secrets);
     this.agent.onCommand('declarations', step, 'operate', () => request.forCommands());
-    summariseDeclarations(step, this.props.name);
     return shareDependency(step);
   }
-}
-
-/** Returns the definitions as a plan shows them: one string, or many items by name. */
-function renderDefinitionsForPlan(document: DefinitionsDocument): unknown {
-  const { text, shownAs } = definitionsFile(document);
-  if (shownAs === undefined) return terraformText(text);
-  return Object.fromEntries(
-    Object.entries(shownAs).map(([name, item]) => [terraformText(name), terraformText(item)]),
-  );
 }

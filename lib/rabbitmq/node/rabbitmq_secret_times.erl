@@ -1,14 +1,14 @@
 %% Keeps an older state of a stack with `declareIn` from declaring an earlier password. The times are those of
 %% core/model/secrets/secret-times.ts. Terraform writes them all in UTC, so they sort as text.
 -module(rabbitmq_secret_times).
--export([record/1]).
+-export([record_times/1]).
 -import(rabbitmq_node, [fail/3]).
 
 -define(ACTOR, <<"cdktf-brokers">>).
 
 %% Stores the times of the stack's secrets in a global parameter. Fails if the stored ones are later.
--spec record(rabbitmq_items:definitions()) -> term().
-record(#{<<"owner">> := #{<<"id">> := Id}} = Definitions) ->
+-spec record_times(rabbitmq_items:definitions()) -> term().
+record_times(#{<<"owner">> := #{<<"id">> := Id}} = Definitions) ->
   Name = binary_to_atom(<<"cdktf_brokers_times_", Id/binary>>),
   {Stored, Own} = {rabbit_runtime_parameters:value_global(Name), maps:get(<<"secretTimes">>, Definitions, not_found)},
   Older = list_newer(parse(Stored), parse(Own)),

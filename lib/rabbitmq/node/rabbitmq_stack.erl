@@ -10,13 +10,14 @@
 -import(rabbitmq_declare, [apply_users/4, import_items/2, begin_import/4, end_import/5, conclude/3, drain_ending/3]).
 -import(rabbitmq_link_queues, [assert_removable/4]).
 -import(rabbitmq_locked, [find_locks/3, with_locks/2, describe_locks/1]).
+-import(rabbitmq_secret_times, [record_times/1]).
 -import(rabbitmq_drift, [report/1, split_passwords/4, told/1]).
 
 -spec stack([string()], rabbitmq_node:context()) -> term().
 stack([Action, Path], Context) ->
   rabbit:is_running() orelse fail(1, "the broker is not running: try again when the cluster is healthy", []),
   {_, Definitions} = rabbitmq_items:read(Path),
-  Action =:= "drift" orelse rabbitmq_secret_times:record(Definitions),
+  Action =:= "drift" orelse record_times(Definitions),
   run(list_to_atom(Action), Definitions, Context).
 
 -spec run(drift | destroy | declare | repair, rabbitmq_items:definitions(), rabbitmq_node:context()) -> term().

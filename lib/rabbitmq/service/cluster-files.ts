@@ -2,12 +2,7 @@ import { FileSpec } from '../../core/model/hosts/service';
 import { secretPlaceholder } from '../../core/model/secrets/secret';
 import { SecretForm } from '../../core/model/secrets/secret-form';
 import { jsonWithTokens } from '../../core/terraform/expressions/json';
-import {
-  countDefinitions,
-  definitionsByName,
-  DefinitionsDocument,
-  renderDefinitions,
-} from '../config/definitions';
+import { DefinitionsDocument, describeDefinitions, renderDefinitions } from '../config/definitions';
 import { DEFINITIONS_PATH } from '../config/rabbitmq-conf';
 import { MetadataStore } from '../versions/version';
 
@@ -51,24 +46,14 @@ export function membershipFile(
   };
 }
 
-/** A diff of a longer list of definitions takes seconds. With several thousand items it takes minutes. */
-const MAX_ITEMS_SHOWN_AS_TEXT = 500;
-
 /** Describes the file with all declarations. The node fills in the passwords. */
 export function definitionsFile(document: DefinitionsDocument): FileSpec {
   return {
     path: DEFINITIONS_PATH,
     text: jsonWithTokens(renderDefinitions(document)),
-    ...(countDefinitions(document) > MAX_ITEMS_SHOWN_AS_TEXT
-      ? { shownAs: renderDefinitionsByName(document) }
-      : {}),
+    shownAs: describeDefinitions(document),
     mode: '0400',
     owner: 'rabbitmq',
     onChange: 'reload',
   };
-}
-
-function renderDefinitionsByName(document: DefinitionsDocument): Readonly<Record<string, string>> {
-  const items = Object.entries(definitionsByName(document));
-  return Object.fromEntries(items.map(([name, json]) => [name, jsonWithTokens(json)]));
 }

@@ -1,6 +1,7 @@
 import { ErrorSubject } from '../../core/model/errors';
 import { readableFile } from '../../core/model/hosts/server-service';
 import { FileSpec } from '../../core/model/hosts/service';
+import { shownBySetting } from '../../core/model/hosts/shown-parts';
 import { Problems } from '../../core/model/options/problem-collector';
 import { NamedSecret } from '../../core/model/secrets/secret';
 import { assertAdvancedEntries, renderAdvancedConfig } from '../config/advanced-config';
@@ -94,9 +95,9 @@ export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfigur
       // Static shovels and the user's terms may have passwords in it.
       ...(staticShovels.length + advancedEntries.length > 0 ? SECRET_FILE : {}),
     },
-    ...(listenOptions === '' ? [] : [readableFile(LISTEN_CONF_PATH, listenOptions, 'none')]),
+    ...(listenOptions === '' ? [] : [shownBySetting(readableFile(LISTEN_CONF_PATH, listenOptions, 'none'))]),
     ...splitByEffect(own),
-    readableFile(`${CONF_PREFIX}-20-cluster.conf`, peers, 'none'),
+    shownBySetting(readableFile(`${CONF_PREFIX}-20-cluster.conf`, peers, 'none')),
     readableFile(`${CONF_PREFIX}-90-user.conf`, extra, 'restart'),
   ];
 }
@@ -109,7 +110,7 @@ function splitByEffect(conf: string): readonly FileSpec[] {
     readableFile(`${CONF_PREFIX}-10-cdktf-brokers.conf`, others, 'restart'),
     readableFile(`${CONF_PREFIX}-11-limits.conf`, select(LIMIT_LINES), 'reload'),
     readableFile(WAL_CONF_PATH, select(WAL_LINE), 'reload'),
-  ].filter(({ text }) => text !== '');
+  ].flatMap((file) => (file.text === '' ? [] : shownBySetting(file)));
 }
 
 /**
@@ -121,5 +122,9 @@ export function settingsFile(
   render: (before: readonly string[]) => string,
 ): FileSpec {
   const before = files.filter(({ path }) => path.startsWith(CONF_PREFIX)).map(({ text }) => text);
-  return { ...readableFile(`${CONF_PREFIX}-95-settings.conf`, render(before), 'restart'), ...SECRET_FILE };
+  const sorted = render(before).split(/^/m).sort().join('');
+  return shownBySetting({
+    ...readableFile(`${CONF_PREFIX}-95-settings.conf`, sorted, 'restart'),
+    ...SECRET_FILE,
+  });
 }

@@ -10,7 +10,7 @@ import { StackConfirmations } from '../../core/terraform/guards/confirmation';
 import { HAS_SERVED, HEALTH_RECORD } from '../../core/terraform/guards/guard-names';
 import { ClusterInput } from '../agent/input';
 import { ComputedValue, InputTemplate } from './input-template';
-import { WriteCheck } from './write-check';
+import { checkWrites } from './write-check';
 
 const PLAN_TIME = '${plantimestamp()}';
 const ONCE = { lifecycle: { ignoreChanges: ['input', 'triggers_replace'] } };
@@ -126,7 +126,7 @@ export class ClusterRecord {
       });
       this.emptyStarts.push(step);
     });
-    this.triggers = { data: this.triggerWhileStartingEmpty() };
+    this.triggers = { 'starts empty if its data is lost': this.triggerWhileStartingEmpty() };
   }
 
   /** Puts the record's steps between `rollOut` and its dependencies, and the check of writes after it. */
@@ -134,7 +134,7 @@ export class ClusterRecord {
     const produce = (): unknown => rollOut.dependsOn?.filter((each) => each !== this.last.address);
     this.firstDeploy.addOverride('depends_on', Lazy.anyValue({ produce }));
     rollOut.addDependency(this.last);
-    new WriteCheck(this.scope, 'Writes', this.name, rollOut);
+    checkWrites(this.scope, this.name, rollOut);
   }
 
   /** Returns a trigger that is unknown in a plan that may start the cluster empty. */

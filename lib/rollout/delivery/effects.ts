@@ -2,16 +2,19 @@
 import { FileSpec, ServiceSecret, ServiceSpec } from '../../core/model/hosts/service';
 import { secretNamesIn } from '../../core/model/secrets/secret';
 
-/** The keys under which a diff shows values, from the mildest effect of a change to the strongest. */
+/**
+ * The keys under which a diff shows values, from the mildest effect of a change to the strongest.
+ * They sort after the key `name`, which Terraform then prints as their heading.
+ */
 export const EFFECTS = {
-  newMachines: 'applies_to_new_machines_only',
-  noRestart: 'applied_without_restart',
+  newMachines: 'only affects new machines',
+  noRestart: 'reconfigures without a restart',
   /** Valkey's and Kafka's settings, and RocketMQ's proxies when `tls` is added. */
-  serverDecides: 'restarts_if_the_server_requires_it',
+  serverDecides: 'possibly restarts one host at a time',
   /** A file, such as a plugin, that needs a restart only for new contents. */
-  restartIfChanged: 'restarts_if_changed_but_not_if_added_or_removed',
-  restart: 'restarts_one_host_at_a_time',
-  fullStop: 'restarts_all_hosts_at_once',
+  restartIfChanged: 'restarts if changed, not if added or removed',
+  restart: 'restarts one host at a time',
+  fullStop: 'stops all hosts at once',
 } as const;
 
 export type Effect = (typeof EFFECTS)[keyof typeof EFFECTS];

@@ -1,27 +1,35 @@
 /**
- * Selects the values that a group's diff shows. Every change that the agent must deliver is among them.
+ * Selects the values that a group's diff shows.
  *
  * They are triggers of the roll-out resource. As its `input` they could be updated in place, but Terraform
  * would then print all of them a second time, as the changed `output`.
  */
 import { IResolveContext } from 'cdktf';
-import { HostSpec } from '../../core/model/hosts/host';
+import { GroupSpec, HostSpec } from '../../core/model/hosts/host';
 import { withPlaceholders } from '../../core/model/hosts/host-placeholders';
 import { NODE_CERTIFICATE_PATH, ScriptSpec, ServiceSpec } from '../../core/model/hosts/service';
+import { describeJson } from '../../core/model/hosts/shown-parts';
+import { NamedSecret } from '../../core/model/secrets/secret';
 import { describeReference } from '../../core/model/secrets/secret-reference';
 import { shortDigest } from '../../core/model/text/digest';
 import { deliveredFiles, MANIFEST_PATH } from '../../core/node/bundle';
 import { ContainerSettings } from '../../core/node/container-options';
 import { effectiveUnitWithoutSettings } from '../../core/node/effective-unit';
 import { fetchedSecrets } from '../../core/node/secret-references';
+import { terraformText } from '../../core/terraform/expressions/text';
 import { Effect, effectOfFile, EFFECTS, secretsByEffect } from './effects';
 import { digestExpression } from './secrets';
-import { DiffEntry, buildDiffSection, mergeHostDiffs } from './shown-texts';
+import { showFile } from './shown-files';
+import { DiffEntry, layOutDiff, listDiffEntries, ShownPart } from './shown-texts';
 
 /** The key that lists where each service runs. */
-export const PLACEMENT = 'starts_if_added_and_stops_if_removed';
+export const PLACEMENT = 'starts if added, and stops if removed';
+/** The key of the trigger that is unknown while the hosts differ from the code. */
+export const REPAIRS = 'starts or repairs what differs';
 
 const USUAL_PERMISSIONS = '0644 root';
+/** Terraform's time grows with the product of a resource's values and its sensitive values. */
+const MAX_NAMED_SECRETS = 200;
 
 /** How a platform runs a service. */
 export interface ShownContainer {
@@ -32,49 +40,96 @@ export interface ShownContainer {
   readonly networkOf?: string | undefined;
 }
 
-/**
- * Returns the part of a roll-out's triggers that shows the services of `hosts`.
- * @param only see `mergeHostDiffs`
- */
+/** What a platform adds to the diff of a group. */
+export interface PlatformDiff {
+  readonly containerOf: (host: HostSpec, service: ServiceSpec) => ShownContainer;
+  /** @default none */
+  readonly parts?: readonly ShownPart[];
+  /** Replaces all effects, for a platform that changes no running host. @default none */
+  readonly only?: Effect;
+}
+
+/** Returns the part of a roll-out's triggers that shows the services of a group. */
 export function renderGroupDiff(
   context: IResolveContext,
-  hosts: readonly HostSpec[],
-  containerOf: (host: HostSpec, service: ServiceSpec) => ShownContainer,
-  only?: Effect,
+  group: GroupSpec,
+  { containerOf, parts = [], only }: PlatformDiff,
 ): object {
-  const placed = hosts.flatMap((host) => host.services.map((service) => ({ host, service })));
-  const names = [...new Set(placed.map(({ service }) => service.name))];
-  const services = names.map((name) => {
-    const byHost = placed
-      .filter(({ service }) => service.name === name)
-      .map(({ host, service }) => ({
-        ...host,
-        values: [
-          ...renderContainerDiff(host, containerOf(host, service)),
-          ...renderFilesDiff(host, service),
-          ...renderScriptsDiff(service.scripts),
-          ...renderSecretsDiff(context, service),
-        ],
-      }));
-    return [name, mergeHostDiffs(byHost, only)];
+  const placed = group.hosts.flatMap((host) => host.services.map((service) => ({ host, service })));
+  const services = [...Map.groupBy(placed, ({ service }) => service.name)].map(([name, all]) => ({
+    title: `service ${name}`,
+    isUntitled: name === all[0]?.service.software.kind,
+    hosts: all.map(({ host, service }) => ({
+      ...host,
+      values: [
+        ...renderContainerDiff(host, containerOf(host, service)),
+        ...renderFilesDiff(host, service),
+        ...renderScriptsDiff(service.scripts),
+        ...[...secretsByEffect(service)].flatMap(([effect, all]) => renderSecretsDiff(context, effect, all)),
+      ],
+    })),
+  }));
+  const withOnly = (part: ShownPart, effect: Effect): ShownPart => ({
+    ...part,
+    hosts: part.hosts.map((host) => ({ ...host, values: host.values.map((each) => ({ ...each, effect })) })),
   });
   return {
-    services: Object.fromEntries(services) as object,
+    // Terraform prints a `name` even if it is unchanged.
+    name: terraformText(describeGroup(group)),
+    ...layOutDiff(
+      context,
+      [...services, ...parts].map((part) => (only ? withOnly(part, only) : part)),
+    ),
     [PLACEMENT]: Object.fromEntries(
-      placed.map(({ host, service }) => [nameInstance(host, service), host.address]),
+      placed.map(({ host, service }) => [`${service.name} on ${host.name}`, host.address]),
     ),
   };
 }
 
-/** Returns the key of a service below `PLACEMENT`. */
-export function nameInstance(host: HostSpec, service: ServiceSpec): string {
-  return `${service.name} on ${host.name}`;
+/**
+ * Returns the trigger that repeats a roll-out for a change that no other value shows.
+ * @param digest is `RequestFile.hostsDigest`
+ * @param ids bare expressions for the ids of resources, so that the next deploy finishes one that was killed
+ *   after any of them. `replace_triggered_by` would not
+ */
+export function renderRevision(digest: string, ids: readonly string[]): { readonly revision: string } {
+  return { revision: `\${substr(sha256(join(" ", [${[`"${digest}"`, ...ids].join(', ')}])), 0, 8)}` };
 }
 
-/** Shows scripts by a short digest. A new script takes effect at its next call. */
+/** A new script takes effect at its next call. */
 export function renderScriptsDiff(scripts: readonly ScriptSpec[]): readonly DiffEntry[] {
-  const digests = scripts.map(({ name, text }) => [name, shortDigest(text)]);
-  return buildDiffSection(EFFECTS.noRestart, 'scripts', Object.fromEntries(digests) as object);
+  const checksum = scripts.length === 0 ? undefined : shortDigest(JSON.stringify(scripts));
+  return listDiffEntries(EFFECTS.noRestart, { 'checksum of scripts': checksum });
+}
+
+/** Shows that a secret changes, and never its value. Fetching a secret restarts nothing. */
+export function renderSecretsDiff(
+  context: IResolveContext,
+  effect: Effect,
+  all: readonly NamedSecret[],
+): readonly DiffEntry[] {
+  const known = all.filter(({ secret }) => secret.reference === undefined);
+  const named: readonly (readonly [string, readonly NamedSecret[]])[] =
+    known.length > MAX_NAMED_SECRETS
+      ? [['one or more secrets', known]]
+      : known.map((each) => [`secret ${each.name}`, [each]]);
+  return [
+    ...named.map(([name, secrets]) => ({ effect, name, value: digestExpression(context, secrets) })),
+    ...fetchedSecrets(all).flatMap((secret) =>
+      listDiffEntries(EFFECTS.noRestart, { [`secret ${secret.file}`]: describeReference(secret) }),
+    ),
+  ];
+}
+
+/** Returns a text such as `events: 3 hosts, Kafka 4.3`. */
+function describeGroup({ name, hosts }: GroupSpec): string {
+  const count = `${name}: ${hosts.length === 1 ? '1 host' : `${hosts.length} hosts`}`;
+  const software = hosts[0]?.services[0]?.software;
+  if (software === undefined) return count;
+  const { kind, label, release, version } = software;
+  // A label may continue with the role, as in "Kafka broker".
+  const product = label.toLowerCase().startsWith(`${kind} `) ? label.slice(0, kind.length) : label;
+  return `${count}, ${product} ${release ?? version}`;
 }
 
 function renderContainerDiff(
@@ -84,43 +139,33 @@ function renderContainerDiff(
   const { environment, ...others } = settings;
   const systemdUnit = unit && shortDigest(withPlaceholders(host)(effectiveUnitWithoutSettings(unit)));
   return [
-    ...buildDiffSection(EFFECTS.restart, 'container', { ...others, networkOf, systemdUnit }),
-    ...buildDiffSection(EFFECTS.restart, 'environment', environment),
+    ...renderValuesDiff(EFFECTS.restart, 'container', { ...others, networkOf, systemdUnit }),
+    ...renderValuesDiff(EFFECTS.restart, 'environment', environment),
   ];
 }
 
-/** Shows files by their text, or by their parts if they are long. The other values imply the manifest. */
+/** Shows each member of `values` on one line, with `prefix` before its name. */
+export function renderValuesDiff(effect: Effect, prefix: string, values: object): readonly DiffEntry[] {
+  return Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : listDiffEntries(effect, { [`${prefix} ${name}`]: describeJson(value) }),
+  );
+}
+
+/** The other values imply the manifest. */
 function renderFilesDiff(host: HostSpec, service: ServiceSpec): readonly DiffEntry[] {
   const texts = deliveredFiles(host, service)
     .filter(({ path }) => path !== MANIFEST_PATH)
-    .flatMap((file) =>
-      buildDiffSection(effectOfFile(service, file), 'files', { [file.path]: file.shownAs ?? file.text }),
-    );
+    .flatMap((file) => listDiffEntries(effectOfFile(service, file), showFile(file)));
   const permissions = service.files.flatMap((file) => {
     const value = `${file.mode} ${file.owner}`;
     return value === USUAL_PERMISSIONS
       ? []
-      : buildDiffSection(effectOfFile(service, file), 'file_permissions', { [file.path]: value });
+      : listDiffEntries(effectOfFile(service, file), { [`mode of ${file.path}`]: value });
   });
   const hasNodeTls = service.files.some(({ path }) => path === NODE_CERTIFICATE_PATH);
   return [
     ...texts,
     ...permissions,
-    ...(hasNodeTls ? buildDiffSection(EFFECTS.fullStop, 'tls', { betweenNodes: true }) : []),
+    ...listDiffEntries(EFFECTS.fullStop, { 'tls.betweenNodes': hasNodeTls ? 'true' : undefined }),
   ];
-}
-
-/** Shows for each effect that a secret changes, and never a value. Fetching a secret restarts nothing. */
-function renderSecretsDiff(context: IResolveContext, service: ServiceSpec): readonly DiffEntry[] {
-  const known = [...secretsByEffect(service)].flatMap(([effect, all]) => {
-    const secrets = all.filter(({ secret }) => secret.reference === undefined);
-    const [first, ...others] = secrets;
-    if (first === undefined) return [];
-    const name = others.length === 0 ? first.name : 'one or more';
-    return { effect, section: 'secrets', name, value: digestExpression(context, secrets) };
-  });
-  const fetched = fetchedSecrets(service.secrets).flatMap((secret) =>
-    buildDiffSection(EFFECTS.noRestart, 'secrets', { [secret.file]: describeReference(secret) }),
-  );
-  return [...known, ...fetched];
 }

@@ -17,7 +17,7 @@ import { CheckedChange } from './rejections';
 import { PlanResult } from './result';
 
 const MAX_LINES = 30;
-/** The warning shares the last screen of a diff with its summary. */
+/** The warning shares the last screen with the diff. */
 const MAX_REJECTION_LINES = 9;
 const MAX_SCRIPTS = 3;
 const EFFECTS = {

@@ -38,10 +38,7 @@ export class RollBack implements IRollBack {
   }
 
   public async check(target: Target, whyDown: string | undefined): Promise<void> {
-    const known = this.restarted.get(target);
-    if (known === undefined) return;
-    this.restarted.set(target, whyDown ?? known);
-    if ((await this.countExits(target)) >= MAX_EXITS) await this.restore(target, whyDown ?? known);
+    if (this.restarted.has(target)) await this.judge(target, whyDown, await this.countExits(target));
   }
 
   public async commit(next: readonly Target[] = []): Promise<void> {
@@ -82,12 +79,19 @@ export class RollBack implements IRollBack {
 
   private async awaitStable(target: Target): Promise<void> {
     let [exits, since] = [await this.countExits(target), this.io.now()];
-    while (exits > 0 && this.restarted.has(target) && this.io.now() < since + STABLE_MILLISECONDS) {
-      await this.check(target, await ask(target, (service) => service.whyDown()));
-      if (this.restarted.has(target)) await this.io.pause(POLL_MILLISECONDS);
+    while (exits > 0 && this.io.now() < since + STABLE_MILLISECONDS) {
+      await this.judge(target, await ask(target, (service) => service.whyDown()), exits);
+      if (!this.restarted.has(target)) return;
+      await this.io.pause(POLL_MILLISECONDS);
       const counted = await this.countExits(target);
       if (counted > exits) [exits, since] = [counted, this.io.now()];
     }
+  }
+
+  private async judge(target: Target, whyDown: string | undefined, exits: number): Promise<void> {
+    const reason = whyDown ?? this.restarted.get(target) ?? '';
+    this.restarted.set(target, reason);
+    if (exits >= MAX_EXITS) await this.restore(target, reason);
   }
 
   private async countExits(target: Target): Promise<number> {

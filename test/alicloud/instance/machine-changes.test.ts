@@ -5,7 +5,7 @@ import { DockerInstallation } from '../../../lib/alicloud/user-data/docker-insta
 import { Images } from '../../../lib/core/images';
 import { Secret } from '../../../lib/core/secret';
 import { blockOf, interruptionOf } from '../../../simulator/lib';
-import { shownMachine } from '../../rollout/requests';
+import { shownGroup } from '../../rollout/requests';
 import { BROKER, platformIn, PROXY, topology } from '../ecs-fixture';
 import { Arguments, ofType, resourcesOf, stackOf } from '../synthesis';
 
@@ -93,14 +93,14 @@ describe('the diff', () => {
     const made = resourcesOf((stack) => {
       topology(stack, platformIn(stack, props(stack)));
     });
-    return JSON.stringify(shownMachine(made, 'rabbitmq-1'), undefined, 1);
+    return JSON.stringify(shownGroup(made, 'rabbitmq-1'), undefined, 1);
   }
 
   const before = textOf(() => ({})).split('\n');
 
   it.each<[string, Props, string]>([
     ['the image of machines', () => ({ machineImage: other }), 'ubuntu_24_04_x64_20G_alibase_20260815.vhd'],
-    ['their system', () => ({ machineImage: other }), '"os": "ubuntu-24.04"'],
+    ['their system', () => ({ machineImage: other }), '"machine os": "ubuntu-24.04"'],
     [
       'where Docker is from',
       () => ({ docker: DockerInstallation.fromMirror('https://mirror') }),
@@ -140,9 +140,11 @@ describe('the diff', () => {
     const { resource } = JSON.parse(Testing.synth(stack, true)) as {
       readonly resource: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
     };
-    const texts = ['rabbitmq-1', 'proxy-2'].map((host) => shownMachine(resource['terraform_data'], host));
+    const texts = ['rabbitmq-1', 'proxy-2'].map((host) => shownGroup(resource['terraform_data'], host));
     expect(JSON.stringify(texts)).toContain('robot');
-    expect(JSON.stringify(texts)).not.toMatch(/terraform_data\.registry|sensitive/);
+    expect(JSON.stringify(texts).match(/[^"]*terraform_data\.registry/g)).toEqual(
+      texts.map(() => expect.stringMatching(/sensitive\(terraform_data/) as string),
+    );
   });
 });
 

@@ -12,7 +12,8 @@ import {
 } from '../../../lib';
 import { agentService } from '../../docker/agent-view';
 import { platformIn, resourcesOf, stack } from '../../docker/fixture';
-import { shownService, synthWithRequests } from '../../rollout/requests';
+import { EFFECTS } from '../../../lib/rollout/delivery/effects';
+import { shownGroup, synthWithRequests } from '../../rollout/requests';
 import { zipOf } from './zip-writer';
 
 const ARCHIVE = '/etc/rabbitmq/community/later.ez.base64';
@@ -90,9 +91,18 @@ describe('brokers with a community plugin', () => {
     const file = laterFile('"4.3.0"', 5000);
     cluster(s, { plugins: [CommunityPlugin.fromFile(file)] }).addPlugin(CommunityPlugin.inImage('audit'));
     const resources = resourcesOf(s);
-    expect(shownService(resources['terraform_data'], 'orders-1')['files']).toMatchObject({
-      [ARCHIVE]: { sha256: createHash('sha256').update(readFileSync(file)).digest('hex') },
-      '/etc/rabbitmq/enabled_plugins': '[audit,\n later,\n rabbitmq_management,\n rabbitmq_prometheus].\n',
+    expect(shownGroup(resources['terraform_data'], 'orders-1')).toMatchObject({
+      [EFFECTS.restartIfChanged]: {
+        'plugin later': `SHA-256 ${createHash('sha256').update(readFileSync(file)).digest('hex')}`,
+      },
+      [EFFECTS.noRestart]: {
+        'file /etc/rabbitmq/enabled_plugins': [
+          '[audit,',
+          ' later,',
+          ' rabbitmq_management,',
+          ' rabbitmq_prometheus].',
+        ],
+      },
     });
     const sent = agentService(resources, 'orders-1').files.find(({ path }) => path === ARCHIVE);
     expect(Buffer.from(sent?.text ?? '', 'base64')).toEqual(readFileSync(file));

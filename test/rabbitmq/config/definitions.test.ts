@@ -1,9 +1,5 @@
 import * as fc from 'fast-check';
-import {
-  countDefinitions,
-  definitionsByName,
-  renderDefinitions,
-} from '../../../lib/rabbitmq/config/definitions';
+import { describeDefinitions, renderDefinitions } from '../../../lib/rabbitmq/config/definitions';
 import { ADMINISTRATOR, anyTopology, builder, declare, shop } from '../declarations/topologies';
 
 describe('renderDefinitions', () => {
@@ -22,16 +18,15 @@ describe('renderDefinitions', () => {
     expect(render({ a: 1, b: 2, c: 3 })).toBe(render({ c: 3, b: 2, a: 1 }));
   });
 
-  it('has a name for every item, the same in any order', async () => {
+  it('has a name of its own for every item', async () => {
     await fc.assert(
       fc.property(anyTopology, (topology) => {
         const definitions = builder();
         declare(definitions, 'v', topology);
         const document = definitions.toDocument(ADMINISTRATOR);
-        const items = Object.values(definitionsByName(document));
-        expect(items).toHaveLength(countDefinitions(document));
-        const rendered = JSON.parse(renderDefinitions(document)) as Record<string, unknown[]>;
-        expect(items.map((item) => JSON.parse(item) as unknown)).toEqual(Object.values(rendered).flat());
+        expect(Object.keys(describeDefinitions(document))).toHaveLength(
+          Object.values(document).flat().length,
+        );
       }),
     );
   });

@@ -2,7 +2,7 @@ import { TerraformStack } from 'cdktf';
 import { RabbitMqCluster, RabbitMqClusterProps } from '../../../lib';
 import { DefinitionsDocument } from '../../../lib/rabbitmq/config/definitions';
 import { platformIn, resourcesOf, stack } from '../../docker/fixture';
-import { shownService } from '../../rollout/requests';
+import { deliveredTexts } from '../../rollout/requests';
 
 /** Creates the cluster `orders` of one node, in a stack of its own. */
 export function oneNode(options: Partial<RabbitMqClusterProps> = {}): RabbitMqCluster {
@@ -13,7 +13,7 @@ export function oneNode(options: Partial<RabbitMqClusterProps> = {}): RabbitMqCl
 /** Synthesises the stack of `cluster`, and returns the files that a diff shows for its node. */
 export function filesOf(cluster: RabbitMqCluster): Readonly<Record<string, string>> {
   const resources = resourcesOf(TerraformStack.of(cluster));
-  return (shownService(resources['terraform_data'], 'orders-1') as { files: Record<string, string> }).files;
+  return deliveredTexts(resources['terraform_data'], 'orders-1');
 }
 
 export function documentOf(cluster: RabbitMqCluster): DefinitionsDocument {

@@ -8,7 +8,7 @@ import { RabbitMqClusterProps } from '../../../lib/rabbitmq/cluster-props';
 import { DefinitionsDocument } from '../../../lib/rabbitmq/config/definitions';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { IMAGES, platformIn, resourcesOf, stack } from '../../docker/fixture';
-import { shownService } from '../../rollout/requests';
+import { deliveredTexts } from '../../rollout/requests';
 
 /**
  * Two clusters on one engine: `north` with three nodes, and `south` with one, each with a user `link` and a
@@ -63,7 +63,7 @@ export interface Parameter {
  * @throws the validation errors of the stack
  */
 export function delivered({ stack: s }: Sites, node: string): Readonly<Record<string, string>> {
-  return shownService(resourcesOf(s)['terraform_data'], node)['files'] as Record<string, string>;
+  return deliveredTexts(resourcesOf(s)['terraform_data'], node);
 }
 
 export function definitions(of: Sites, node: string): DefinitionsDocument {

@@ -5,7 +5,8 @@ import { LinkEndpoint } from '../../../lib/rabbitmq/links/link-endpoint';
 import { ShovelOptions } from '../../../lib/rabbitmq/links/shovel';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { one, resourcesOf } from '../../docker/fixture';
-import { shownService } from '../../rollout/requests';
+import { EFFECTS } from '../../../lib/rollout/delivery/effects';
+import { shownGroup } from '../../rollout/requests';
 import { another, definitions, delivered, parameters, settings, Sites, sites } from './linked-clusters';
 
 /** Adds a shovel from `orders` in the north cluster to `orders` in the south cluster. */
@@ -344,8 +345,8 @@ describe('addStaticShovel', () => {
     // The diff shows only permissions other than 0644 root.
     const permissions = ['north-1', 'south-1'].map(
       (node) =>
-        shownService(resourcesOf(of.stack)['terraform_data'], node)['file_permissions']?.[
-          '/etc/rabbitmq/advanced.config'
+        shownGroup(resourcesOf(of.stack)['terraform_data'], node)[EFFECTS.restart]?.[
+          'mode of /etc/rabbitmq/advanced.config'
         ],
     );
     expect(permissions).toEqual(['0400 rabbitmq', undefined]);

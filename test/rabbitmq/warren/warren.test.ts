@@ -10,7 +10,7 @@ import { RabbitMqVersion } from '../../../lib/rabbitmq/versions/version';
 import { HandBack, Warren, WarrenProps, WarrenStore } from '../../../lib/rabbitmq/warren/warren';
 import { agentRequests, agentService } from '../../docker/agent-view';
 import { platformIn, platformOf, Resources, resourcesOf, stack, volumesIn } from '../../docker/fixture';
-import { shownService } from '../../rollout/requests';
+import { deliveredTexts } from '../../rollout/requests';
 
 function warren(s: TerraformStack, props: Partial<WarrenProps> = {}): Warren {
   return new Warren(s, 'orders', { platform: platformIn(s), version: RabbitMqVersion.V4_3, ...props });
@@ -24,9 +24,7 @@ function resources(props: Partial<WarrenProps> = {}): Resources {
 
 /** A file of a host as it appears in the diff. */
 function file(found: Resources, host: string, path: string): string {
-  const { files } = shownService(found['terraform_data'], host) as {
-    files: Record<string, string>;
-  };
+  const files = deliveredTexts(found['terraform_data'], host);
   const text = files[path];
   if (text === undefined) throw new Error(`${host} has no ${path}`);
   return text;

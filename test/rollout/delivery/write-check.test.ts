@@ -1,7 +1,7 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { join } from 'node:path';
 import { TerraformData } from '../../../lib/core/terraform/blocks/terraform-data';
-import { WriteCheck } from '../../../lib/rollout/delivery/write-check';
+import { checkWrites } from '../../../lib/rollout/delivery/write-check';
 import { TerraformFolder } from '../../core/terraform/folder';
 import { ROOT } from '../../docs/repository';
 
@@ -22,7 +22,7 @@ function render(failure: string | undefined): object {
     ],
   });
   new TerraformData(stack, 'ports', { triggersReplace: `\${${rollOut.address}.id}` });
-  new WriteCheck(stack, 'writes', 'mq', rollOut);
+  checkWrites(stack, 'mq', rollOut);
   const { resource, locals, output } = JSON.parse(Testing.synth(stack, true)) as Record<string, object>;
   return { resource, locals, output };
 }

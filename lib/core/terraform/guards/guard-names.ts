@@ -36,9 +36,6 @@ export const MOVE_GUARD = 'clustersOfStack';
 /** Has the construct paths of the platforms with a pool as its input. */
 export const DESTROY_GUARD = 'poolPlatforms';
 
-/** The blocks of `PlanSummary`. The name of the lines sorts after all others, so a plan prints them last. */
-export const PLAN_SUMMARY = { lines: 'zz_summary', subjects: 'summarySubjects' } as const;
-
 /** The construct id of the record that a group has been healthy. No host's id has a capital letter. */
 export const HEALTH_RECORD = 'Served';
 /** The key in the `input` of that record. */

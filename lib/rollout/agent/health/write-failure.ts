@@ -1,4 +1,4 @@
-/** The marker file with which a roll-out tells Terraform that clients cannot write. See `WriteCheck`. */
+/** The marker file with which a roll-out tells Terraform that clients cannot write. See `checkWrites`. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 

@@ -1,12 +1,12 @@
 /** Decides whether a service can return to its state before a change. */
-import { SCRIPTS_DIRECTORY } from '../../../core/model/hosts/service';
 import { IPreviousState } from '../../rules/control';
 import { AgentError } from '../agent-error';
-import { Difference, UNAPPLIED_LIST_PATH } from '../files/checksums';
+import { Difference } from '../files/checksums';
 import { scriptCopies } from '../files/declared-copies';
 import { DeclaredService } from '../request';
 import { requiresRestart } from './change-checks';
 import { Container } from './service-command';
+import { ServiceFiles } from './service-files';
 
 /** Container settings that leave the data as it is. Any other, such as the image, allows no way back. */
 const REVERSIBLE_SETTINGS: readonly string[] = [
@@ -45,6 +45,7 @@ export function isReversibleRestart(
 /** Returns undefined if the change has a setting that decides how the data is stored. */
 export async function toPreviousState(
   service: Container,
+  files: ServiceFiles,
   copy: StateCopy,
 ): Promise<IPreviousState | undefined> {
   const { engine, container, declared } = service;
@@ -69,8 +70,8 @@ export async function toPreviousState(
   };
   const uninstall = async (): Promise<void> => {
     await copy.redeliver();
-    const install = ['sh', '-c', `${SCRIPTS_DIRECTORY}/install-files && rm -f ${UNAPPLIED_LIST_PATH}`];
-    await engine.require(['exec', container, ...install], 'its previous files cannot be installed');
+    await files.install();
+    await files.markApplied();
   };
   return { restore: () => copy.restore(), discard: () => copy.discard(), countExits, uninstall };
 }

@@ -54,6 +54,14 @@ export class ServiceFiles {
       .map(changeIn);
   }
 
+  public async markApplied(): Promise<void> {
+    const { engine, container } = this.service;
+    await engine.require(
+      ['exec', container, 'rm', '-f', UNAPPLIED_LIST_PATH],
+      'cannot mark the delivered files as applied',
+    );
+  }
+
   /** @param lines each has an effect and a path */
   public async recordUnapplied(lines: string): Promise<void> {
     const command = ['sh', '-c', `mkdir -p /run/brokers && cat >>${UNAPPLIED_LIST_PATH}`];
