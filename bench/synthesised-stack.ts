@@ -73,8 +73,8 @@ export class SynthesisedStack {
       const { command = '', environment = {} } = provisioner[0]?.['local-exec'] ?? {};
       if (triggers === undefined) continue;
       if (!command.endsWith(' roll-out') || requestOf(this.folder, environment).name !== group) continue;
-      const { services, machines } = triggers as Readonly<Record<string, object>>;
-      return { shown: { services, machines } };
+      const sections = Object.entries(triggers as object).filter(([, value]) => typeof value === 'object');
+      return { shown: Object.fromEntries(sections) };
     }
     throw new Error(`the stack has no roll-out of ${group}`);
   }

@@ -136,7 +136,10 @@ export function withDeclarations(
 ): ServiceSpec {
   return {
     ...broker,
-    files: [...broker.files, shownByItem(readableFile('/etc/kafka/declared.json', declaredJson, 'none'))],
+    files: [
+      ...broker.files,
+      shownByItem(readableFile('/etc/kafka/declared.json', declaredJson, 'none'), ['properties']),
+    ],
     restartCauseFiles: [PROPERTIES],
     scripts: [
       ...broker.scripts,

@@ -99,7 +99,6 @@ export const NIGHTLY_UNIT = [
   'test/core/wrapper-twice.test.ts',
   'test/diagram/drawing.test.ts',
   'test/docs/pictures.test.ts',
-  'test/rollout/delivery/summary-lines.test.ts',
   'test/scripts/apt.test.ts',
   'test/scripts/commands.test.ts',
   'test/scripts/processes.test.ts',

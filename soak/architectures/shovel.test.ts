@@ -291,7 +291,7 @@ describe('passwords of links', () => {
   it('are on the nodes, and in no synthesised file, output, diff, log, environment or process list', async () => {
     deployment.change({ reconnectDelaySeconds: 6 });
     const diff = await deployment.plan();
-    expect(diff.output).toMatch(/reconnect-delay += 5 -> 6/);
+    expect(diff.output).toMatch(/reconnect-delay 5\b.* -> .*reconnect-delay 6\b/);
     const synthesised = filesBelow(join(deployment.directory, 'cdktf.out'))
       .filter((path) => !path.includes('.terraform'))
       .map((path) => readFileSync(path, 'utf8'));

@@ -133,7 +133,7 @@ describe('the rest of the tutorial', () => {
     const main = join(folder, 'main.mts');
     writeFileSync(main, readFileSync(main, 'utf8').replace('app.synth();', `${line}$&`));
     const started = await listStartTimes();
-    expect(await run(diff)).toMatch(/invoices[^]*reconfigures without a restart[^]*to destroy/);
+    expect(await run(diff)).toMatch(/reconfigures without a restart[^]*invoices[^]*to destroy/);
     await approve(deploy);
     expect((await run(list)).split('\n')).toEqual(expect.arrayContaining(['orders\t1', 'invoices\t0']));
     expect(await listStartTimes()).toBe(started);

@@ -39,20 +39,19 @@ function triggersOf(made: Resources): string {
 describe('the roll-out of a group of machines', () => {
   const made = build();
 
-  it('is run by the agent, after the secrets and what belongs to the machines', () => {
+  it('is run by the agent, after what belongs to the machines', () => {
     expect(commandOf(made, 'hosts-serve').command).toMatch(
       /^node assets\/ecs_agent_\w+\/\w+\/main\.js roll-out$/,
     );
     const after = made['terraform_data.ecs/rabbitmq/roll-out/hosts-serve']?.['depends_on'] as string[];
-    for (const part of ['roll-out_secrets', 'roll-out_hosts', 'rabbitmq-3-data-attachment'])
+    for (const part of ['roll-out_hosts', 'rabbitmq-3-data-attachment'])
       expect(after).toContainEqual(expect.stringContaining(part));
   });
 
   it('follows each file, secret and machine, and a deploy that was killed', () => {
     const triggers = triggersOf(made);
-    expect(triggers).toContain('/etc/rabbitmq/definitions.json');
-    for (const part of ['roll-out_secrets', 'roll-out_hosts'])
-      expect(triggers).toMatch(new RegExp(`terraform_data\\.\\S*${part}_\\w+\\.id`));
+    expect(triggers).toMatch(/"secret erlang-cookie":"\$\{sensitive\(sha256/);
+    expect(triggers).toMatch(/terraform_data\.\S*roll-out_hosts_\w+\.id/);
     expect(triggers).toMatch(/alicloud_instance\.\S+\.id/);
     expect(triggers).toContain('cdktf-brokers.roll-out');
     expect(triggers).toMatch(/alicloud_instance\.\S+\.instance_type != \\"ecs\.g8i\.large\\"/);
@@ -82,7 +81,7 @@ describe('the roll-out of a group of machines', () => {
     ['image that is for all', () => ({ renewSystemDisks: true })],
     ['updates', () => ({ systemUpdates: '2026-12' })],
   ])('changes its trigger for another %s', (_, props) => {
-    const machines = (of: Resources) => (JSON.parse(triggersOf(of)) as { machines: object }).machines;
+    const machines = (of: Resources) => (JSON.parse(triggersOf(of)) as { system: object }).system;
     expect(machines(build(props))).not.toEqual(machines(made));
   });
 

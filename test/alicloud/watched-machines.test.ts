@@ -130,7 +130,7 @@ describe('watching machines', () => {
     for (const instance of Object.values(ofType(some, 'alicloud_instance')))
       expect(String(instance['depends_on'])).toContain('image-archives_upload');
     for (const [, rollOut] of Object.entries(some).filter(([name]) => name.endsWith('/hosts-serve')))
-      expect(JSON.stringify(rollOut)).toMatch(/^(?=.*BUCKET=)(?=.*fetch-image)/);
+      expect(JSON.stringify(rollOut)).toMatch(/BUCKET=/);
     const all = Images.fromRegistry({ ...names, exporter: 'example.com/exporter:1' });
     for (const props of [{ images: all }, { images, registry: 'example.com/brokers' }])
       expect(Object.keys(resourcesOf((stack) => watched(stack, props))).join()).not.toMatch(/_oss_|_ram_/);

@@ -23,6 +23,7 @@ import { platformIn } from '../alicloud/ecs-fixture';
 import { resourcesOf } from '../alicloud/synthesis';
 import { stack as newStack } from '../docker/fixture';
 import { TwoServices } from '../e2e/support/two-services';
+import { listDeliveredTexts } from '../rollout/requests';
 
 const KINDS = ['rabbitmq', 'rocketmq', 'kafka', 'zookeeper', 'valkey', 'proxy', 'page', 'store'];
 const NAMES = Object.fromEntries(KINDS.map((kind) => [kind, `registry.example.com/${kind}`]));
@@ -137,7 +138,7 @@ describe.each(ROWS)('$product', ({ make, port, listeners, setting: [settings, li
     const props = { platform, settings, innerPassword: Secret.fromVariable(stack, 'shared') };
     make(stack, props);
     const text = Testing.synth(stack, true);
-    expect(text).toContain(line);
+    expect(listDeliveredTexts(stack).join()).toContain(line);
     expect(text).toContain('sensitive(var.shared)');
     expect(text).not.toMatch(/it_(inner-password|erlang-cookie)/);
   });

@@ -1,76 +1,76 @@
-/** Runs the entry point of the Docker agent in this process, against a fake engine. */
-import { DockerCommand } from '../../lib/rollout/agent/engine/docker-command';
+/** Runs the built Docker agent as Terraform does, with a script in place of the command `docker`. */
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
 import { INPUT_VARIABLE } from '../../lib/rollout/agent/input';
-import * as agentProcess from '../../lib/rollout/agent/process/agent-process';
-import * as requests from '../../lib/rollout/agent/request';
-import { Lock } from '../../lib/rollout/lock/lock';
-import * as operations from '../../lib/rollout/operator/operate';
-import { AGENT_GROUP, FakeEngine } from './fake-engine';
+import { run } from '../../scripts/command';
+import { ROOT } from '../docs/repository';
+import { AGENT_GROUP } from './fake-engine';
 
 const INPUT = {
   stack: 'stack',
   state: 'ours',
+  request: 'request.json',
   stateIds: { purpose: 'change', instances: [], owners: ['ours'] },
   platform: AGENT_GROUP,
   portsGroup: AGENT_GROUP,
   groups: [],
   members: ['app-1', 'app-2', 'app-3'],
-  operation: { command: 'restart' },
 };
+/** An engine with the container app-3, in a network that the state `OWNER` has created. */
+const DOCKER = String.raw`#!/bin/sh
+echo "$*" >>commands
+case "$*" in
+  'volume create'*lock*) for name; do :; done && echo "$name" >lock ;;
+  'volume ls'*lock*) cat lock ;;
+  'network ls'*) echo "$OWNER" ;;
+  'ps '*) echo 'app-3 app-3 app' ;;
+  inspect*) printf 'app\n{}\n' ;;
+esac
+`;
 
-let main: (action: string) => Promise<void>;
-
-beforeAll(async () => {
-  vi.stubEnv(INPUT_VARIABLE, JSON.stringify(INPUT));
-  vi.spyOn(agentProcess, 'runAgentProcess').mockImplementation((given) => {
-    main = given;
-  });
-  await import('../../lib/docker/agent/main.js');
-});
-
-beforeEach(() => {
-  vi.stubEnv(INPUT_VARIABLE, JSON.stringify(INPUT));
-  vi.spyOn(requests, 'readRequest').mockReturnValue(AGENT_GROUP);
-  vi.spyOn(Lock.prototype, 'hold').mockImplementation((_, work) => work(false));
-  vi.spyOn(console, 'log').mockReturnValue();
-});
-
-afterEach(() => {
-  vi.unstubAllEnvs();
-  vi.restoreAllMocks();
-});
-
-/** Creates an engine with the container app-3, in a network that the state `owner` has created. */
-function stubEngine(owner: string): FakeEngine {
-  const engine = new FakeEngine((line) => {
-    if (line.startsWith('network ls')) return { stdout: `${owner}\n` };
-    if (line.startsWith('ps ')) return { stdout: 'app-3 app-3 app\n' };
-    return line.startsWith('inspect') ? { stdout: 'app\n{}\n' } : undefined;
-  });
-  vi.spyOn(DockerCommand.prototype, 'run').mockImplementation((args) => engine.run(args));
-  return engine;
+/** Resolves to the agent's output, and to its commands that name a container of the group. */
+async function runAgent(
+  owner: string,
+  action: string,
+  more = {},
+): Promise<{ output: string; commands: string[] }> {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'agent-'));
+  writeFileSync(join(folder.path, 'docker'), DOCKER, { mode: 0o755 });
+  writeFileSync(join(folder.path, INPUT.request), JSON.stringify(AGENT_GROUP));
+  const env = {
+    ...process.env,
+    PATH: `${folder.path}${delimiter}${process.env['PATH']}`,
+    OWNER: owner,
+    [INPUT_VARIABLE]: JSON.stringify({ ...INPUT, ...more }),
+  };
+  const agent = join(ROOT, 'dist/lib/docker/agent/main.js');
+  const { output } = await run(process.execPath, [agent, action], { cwd: folder.path, env });
+  const commands = readFileSync(join(folder.path, 'commands'), 'utf8').split('\n');
+  return { output, commands: commands.filter((line) => /^(?!inspect).* app-\d/.test(line)) };
 }
 
 describe.each(['leave', 'remove', 'remove-others', 'remove-platform', 'unpublish'])('%s', (action) => {
   it('removes a container of its own state', async () => {
-    const engine = stubEngine('ours');
-    await main(action);
-    expect(engine.with('rm')).not.toEqual([]);
+    const { commands, output } = await runAgent('ours', action);
+    expect(commands, output).toContainEqual(expect.stringMatching(/^rm /));
   });
 
   it('does nothing after another state has taken the deployment over', async () => {
-    const engine = stubEngine('theirs');
-    await main(action);
-    expect(engine.asked).toEqual([expect.stringMatching(/^network ls/)]);
+    expect(await runAgent('theirs', action)).toEqual({
+      output: expect.stringContaining('belongs to another Terraform state') as string,
+      commands: [],
+    });
   });
 });
 
 it('a command runs only on the containers of its own state', async () => {
-  const operate = vi.spyOn(operations, 'operate').mockResolvedValue();
-  stubEngine('theirs');
-  await expect(main('operate')).rejects.toThrow('may belong to another project');
-  expect(operate).not.toHaveBeenCalled();
-  stubEngine('ours');
-  await main('operate');
-  expect(operate).toHaveBeenCalledOnce();
+  const operation = { operation: { command: 'run', args: ['true'], limitSeconds: 5 } };
+  expect(await runAgent('theirs', 'operate', operation)).toEqual({
+    output: expect.stringContaining('may belong to another project') as string,
+    commands: [],
+  });
+  expect((await runAgent('ours', 'operate', operation)).commands).toContainEqual(
+    expect.stringMatching(/^exec /),
+  );
 });

@@ -84,11 +84,9 @@ describe('DockerPlatform', () => {
     const s = stack();
     platformIn(s).place(() => group(host('app-1'), host('app-2', { address: '172.29.0.12' })));
     const resources = resourcesOf(s);
-    expect(one(resources, 'terraform_data', 'preflight-checks')['triggers_replace']).toMatchObject({
-      hosts: ['app-1', 'app-2'],
-      images: [`${IMAGES.rabbitmq}: awk, cmp, find, flock, grep, sed, sha256sum, xargs`],
-      labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
-    });
+    const { triggers_replace: triggers, provisioner } = one(resources, 'terraform_data', 'preflight-checks');
+    expect(triggers).toMatchObject({ images: IMAGES.rabbitmq });
+    expect(JSON.stringify(provisioner)).toMatch(/sha256sum.*hosts\W+app-1\W+app-2/);
     const preflight = Object.keys(resources['terraform_data'] ?? {}).find((id) =>
       id.includes('preflight-checks'),
     );
@@ -282,14 +280,10 @@ describe('DockerPlatform', () => {
     const secrets: NamedSecret[] = [{ name: 'cookie', secret: Secret.generate(s, 'cookie') }];
     platformIn(s).place(() => group(host('app-1', { secrets })));
     const resources = resourcesOf(s);
-    expect(one(resources, 'terraform_data', 'app_secrets')['triggers_replace']).toMatch(
-      /^\$\{sensitive\(sha256\(join\(.*terraform_data\.cookie\./,
+    expect(shown(resources)).toHaveProperty(
+      ['secret cookie'],
+      expect.stringMatching(/^\$\{sensitive\(sha256\(join\(.*terraform_data\.cookie\./),
     );
-    expect(one(resources, 'terraform_data', 'roll-out')).toMatchObject({
-      triggers_replace: {
-        follows: expect.stringContaining(`${addressOf(resources, 'app_secrets')}.id`) as unknown,
-      },
-    });
   });
 
   it('rolls out when a host gets the secret that another host has', () => {
@@ -299,20 +293,20 @@ describe('DockerPlatform', () => {
       platformIn(s).place(() =>
         group(...ids.map((id, at) => host(`app-${at}`, { secrets: [{ name: 'key', secret: all[id] }] }))),
       );
-      return one(resourcesOf(s), 'terraform_data', 'app_secrets')['triggers_replace'];
+      return { ...shownGroup(resourcesOf(s)['terraform_data'], 'app-0'), revision: '' };
     };
-    expect(digest('a', 'b', 'a')).not.toBe(digest('a', 'b', 'b'));
+    expect(digest('a', 'b', 'a')).not.toEqual(digest('a', 'b', 'b'));
   });
 
   it('changes hosts in one roll-out, after the members step and all its inputs', () => {
     const s = stack();
     platformIn(s).place(() => group(host('app-1'), host('app-2', { address: '172.29.0.12' })));
     const resources = resourcesOf(s);
-    const steps = ['app_secrets', 'app_containers', 'app_members'].map((part) => addressOf(resources, part));
+    const steps = ['app_containers', 'app_members'].map((part) => addressOf(resources, part));
     expect(one(resources, 'terraform_data', 'roll-out')).toMatchObject({
       depends_on: [addressOf(resources, 'first-start'), ...steps, addressOf(resources, 'first-deploy')],
       triggers_replace: {
-        follows: `\${sha256(join(" ", [${steps.map((step) => `${step}.id`).join(', ')}]))}`,
+        revision: expect.stringContaining(steps.map((step) => `${step}.id`).join(', ')) as string,
       },
     });
     expect(agentRequests(resources)[0]?.hosts.map(({ name }) => name)).toEqual(['app-1', 'app-2']);

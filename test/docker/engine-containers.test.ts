@@ -1,6 +1,7 @@
 import { Testing } from 'cdktf';
 import { TerraformFolder } from '../core/terraform/folder';
 import { group, host, one, platformIn, Resources, stack } from './fixture';
+import { REPAIRS } from '../../lib/rollout/delivery/shown-group';
 
 /** A container as the data source reports it. */
 interface Found {
@@ -39,9 +40,10 @@ function trigger(): string {
   platformIn(s).place(() => group(host('app-1'), host('app-2', { address: '172.29.0.12' })));
   const { data, resource } = JSON.parse(Testing.synth(s, true)) as { data: Resources; resource: Resources };
   const [source = ''] = Object.keys(data['docker_containers'] ?? {});
-  const { containers } = one(resource, 'terraform_data', 'roll-out')['triggers_replace'] as {
-    containers: string;
-  };
+  const { [REPAIRS]: containers } = one(resource, 'terraform_data', 'roll-out')['triggers_replace'] as Record<
+    typeof REPAIRS,
+    string
+  >;
   const containersOf = `data.docker_containers.${source}.containers`;
   expect(containers).toContain(containersOf);
   return containers

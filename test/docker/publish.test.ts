@@ -16,7 +16,7 @@ import { AgentPorts } from '../../lib/docker/agent/request';
 import { DEFAULT_HAPROXY_VERSION } from '../../lib/proxy/haproxy-version';
 import { requireMember } from '../../lib/rollout/agent/input';
 import { parseSynthesisedInput } from '../../lib/rollout/stack/synthesised-input';
-import { synthWithRequests } from '../rollout/requests';
+import { listDeliveredTexts, synthWithRequests } from '../rollout/requests';
 import { IMAGES, one, resourcesOf, stack } from './fixture';
 
 const version = RabbitMqVersion.V4_3;
@@ -248,7 +248,11 @@ describe("RocketMQ's proxies advertise to remoting clients", () => {
       HaproxyListener.tcp(cluster, { name: 'old', targetPort: cluster.remotingPort }),
     ];
     declare(platform, cluster, new HaproxyPair(of, 'front', { platform, listeners }));
-    return [...new Set(synthWithRequests(of).match(/(?<=remotingAccessAddr\\+": \\+")[^\\]+/g))];
+    synthWithRequests(of);
+    const proxies = listDeliveredTexts(of, 'proxy.json').map(
+      (text) => JSON.parse(text) as { remotingAccessAddr: string },
+    );
+    return [...new Set(proxies.map(({ remotingAccessAddr }) => remotingAccessAddr))];
   }
 
   it('the published address of their pair, or their own published address', () => {

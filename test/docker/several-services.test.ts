@@ -2,6 +2,7 @@ import { HostSpec } from '../../lib/core/model/hosts/host';
 import { Secret } from '../../lib/core/secret';
 import { agentService, createdContainer } from './agent-view';
 import { group, host, one, platformIn, Resources, resourcesOf, service, stack, volumesIn } from './fixture';
+import { REPAIRS } from '../../lib/rollout/delivery/shown-group';
 
 /** A host with two services, whose files, scripts and secrets differ. */
 function pair(name: string, address = '172.29.0.11'): HostSpec {
@@ -90,13 +91,13 @@ describe('several services of a host', () => {
 
   it('are looked for by the names of all containers', () => {
     const resources = placed();
-    expect(one(resources, 'terraform_data', 'preflight-checks')['triggers_replace']).toMatchObject({
-      hosts: ['app-1', 'app-1-broker', 'app-1-exporter'],
-    });
-    const { containers } = one(resources, 'terraform_data', 'roll-out')['triggers_replace'] as {
-      containers: string;
-    };
-    expect(containers).toContain('["app-1","app-1-broker","app-1-exporter","app.starter"]');
+    const triggersOf = (step: string): unknown => one(resources, 'terraform_data', step)['triggers_replace'];
+    const names = '["app-1","app-1-broker","app-1-exporter"';
+    expect(triggersOf('preflight-checks')).toHaveProperty('containers', expect.stringContaining(`${names}]`));
+    expect(triggersOf('roll-out')).toHaveProperty(
+      [REPAIRS],
+      expect.stringContaining(`${names},"app.starter"]`),
+    );
   });
 
   it.each<[string, (a: HostSpec, b: HostSpec) => readonly HostSpec[]]>([

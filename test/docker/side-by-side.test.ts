@@ -33,7 +33,7 @@ describe('platforms, groups and hosts side by side', () => {
     const { ready } = platformIn(brokers).place(() => group(host('app-1')));
     platformIn(front).place(() => group(host('app-2')), [ready]);
     const { resource } = JSON.parse(preparedApp(app)['front'] ?? '') as { resource: Resources };
-    const own = ['first-start', 'app_secrets', 'app_containers', 'app_members', 'first-deploy'];
+    const own = ['first-start', 'app_containers', 'app_members', 'first-deploy'];
     expect(one(resource, 'terraform_data', 'roll-out')['depends_on']).toEqual(
       own.map((part) => addressOf(resource, part)),
     );

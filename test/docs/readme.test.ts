@@ -8,6 +8,8 @@ import { parseSettings } from '../../lib/environments/settings/settings';
 import { EFFECTS } from '../../lib/rollout/delivery/effects';
 import { ProdStack } from '../../stacks/prod';
 import { agentServices } from '../docker/agent-view';
+import { Triggers } from '../rollout/announced';
+import { shownGroup } from '../rollout/requests';
 import { problemsOf } from './compiler';
 import { synthesise } from './program';
 import { codeOf, sectionsOf, composingSnippet, ROOT } from './repository';
@@ -24,14 +26,6 @@ function readBlock(section: string, language: string): string {
   return block.text;
 }
 
-/** Collects the values of the key `name`, at any depth. */
-function findValues(value: unknown, name: string): unknown[] {
-  if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, member]: [string, unknown]) =>
-    key === name ? [member] : findValues(member, name),
-  );
-}
-
 describe("the README's environment", () => {
   const section = 'Deploy `prod`';
 
@@ -45,19 +39,19 @@ describe("the README's environment", () => {
   });
 });
 
-it("the README's diff has the lines of the summary whose values change", () => {
+it("the README's diff has the values that change, below their headings", () => {
   const text = composingSnippet();
   const changed = text.replace('order.*', 'order.#').replace('hosts: 3', 'hosts: 3, heartbeatSeconds: 30');
-  const [before, after] = [text, changed].map(synthesise);
-  const block = readBlock('Preview a change', 'text');
-  const lines = block.match(/"\w[^"]* [^"]+"/g) ?? [];
-  const [{ triggers_replace: summary }] = findValues(after, 'zz_summary') as [{ triggers_replace: string }];
-  expect(lines.filter((line) => summary.includes(line))).toHaveLength(3);
-  const effects = Object.values(EFFECTS).filter(
-    (effect) => !isDeepStrictEqual(findValues(before, effect), findValues(after, effect)),
+  const [before = {}, after = {}] = [text, changed].map((program): Partial<Triggers> =>
+    shownGroup(synthesise(program).resource['terraform_data'], 'rabbitmq-1'),
   );
-  expect(effects).toEqual([EFFECTS.noRestart, EFFECTS.restart]);
-  expect(lines.slice(1).join()).toMatch(/without a restart.*restarts one host/);
+  const expected = Object.values(EFFECTS).flatMap((effect) => {
+    const [from = {}, to = {}] = [before[effect], after[effect]];
+    const names = Object.keys({ ...from, ...to }).filter((name) => !isDeepStrictEqual(from[name], to[name]));
+    return names.length === 0 ? [] : [effect, ...names.sort()];
+  });
+  const keys = readBlock('Preview a change', 'text').matchAll(/^ +[~+-] "?(.*?)"? += /gm);
+  expect([...keys].map(([, key]) => key)).toEqual(expected);
 });
 
 describe("the README's application", () => {

@@ -5,6 +5,7 @@ import { parseSettings } from '../../lib/environments/settings/settings';
 import { ROOT } from '../../scripts/load';
 import { AlicloudProvider, interruptionOf, startAlicloudProvider } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
+import { rollOutsAmong } from '../rollout/announced';
 import { prodFile } from '../stacks/prod-file';
 import { ROLLED_CLUSTER_SETTINGS, ROLLED_SETTINGS } from '../stacks/rolled-settings';
 import { resourcesAlone } from './support/resources-alone';
@@ -101,8 +102,8 @@ async function planned(changes: object): Promise<Outcome> {
 /** The triggers of a resource that describe machines and their services, as JSON. */
 function textsOf(resource: unknown): string {
   const { triggers_replace: triggers } = Object(resource) as { triggers_replace?: unknown };
-  const { services, machines } = Object(triggers) as Record<string, unknown>;
-  return JSON.stringify({ services, machines });
+  const [group = {}] = rollOutsAmong([triggers]);
+  return JSON.stringify(Object.values(group).filter((section) => typeof section === 'object'));
 }
 
 function typeOf({ address }: PlannedChange): string {

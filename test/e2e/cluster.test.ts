@@ -177,8 +177,7 @@ describe('cdktf diff', () => {
     const started = await must('docker', 'inspect', '--format', '{{.State.StartedAt}}', `${PREFIX}-proxy-1`);
     deployment.change({ idleTimeoutSeconds: 7201 });
     const diff = await deployment.plan();
-    expect(diff.output).toMatch(/^.*- +timeout client +\S+$/m);
-    expect(diff.output).toMatch(/^.*\+ +timeout client +7201s$/m);
+    expect(diff.output).toMatch(/timeout client +\S+" -> " +timeout client +7201s"/);
 
     await deployment.mustApply();
     const config = await must('docker', 'exec', `${PREFIX}-proxy-1`, 'cat', '/etc/haproxy/haproxy.cfg');

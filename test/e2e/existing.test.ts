@@ -206,7 +206,7 @@ describe('a broker that something else runs', () => {
     await deployment.mustApply();
     const after = await connect('second password').acquire();
     expect((await after.basicGet({ queue: QUEUE, noAck: true }))?.body).toBe('two');
-    expect((await before.basicGet({ queue: QUEUE, noAck: true }))?.body).toBeUndefined();
+    await expect(before.basicGet({ queue: QUEUE })).rejects.toThrow('channel is closed');
     expect(await read('exchanges', VHOST, 'events', 'bindings', 'source')).toHaveLength(1);
   });
 

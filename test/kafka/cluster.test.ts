@@ -252,7 +252,7 @@ describe('a KafkaCluster on ECS', () => {
   }
 
   it('has the zones as racks', () => {
-    const racks = onEcs().match(/broker\.rack=[\w-]+/g);
+    const racks = onEcs().match(/broker\.rack\W+[\w-]+/g);
     expect(new Set(racks).size).toBe(3);
   });
 

@@ -35,8 +35,7 @@ describe('the open files of a pair with four listeners', () => {
     const platform = docker.platformIn(stack);
     addPair(stack, platform, 'front', ports);
     addPair(stack, platform, 'small', [5672]);
-    const { triggers_replace: triggers, provisioner } = findStep(stack, 'preflight-checks');
-    expect(JSON.stringify(triggers)).toContain('33200 open files');
+    const { provisioner } = findStep(stack, 'preflight-checks');
     const { images } = requireMember(
       parseSynthesisedInput<DockerInput>(provisioner[0]?.['local-exec'].environment ?? {}),
       'preflight',

@@ -118,6 +118,6 @@ describe('authentication: false', () => {
       new RegExp(`authentication: false needs a firewall, got ${where.source} open to 0.0.0.0/0`),
     );
     expect(synthesised(false, Peer.ipv4('10.9.0.0/24'), open)).toContain('10.9.0.0/24');
-    expect(synthesised(true, Peer.anyIpv4(), open)).toContain('authenticationEnabled=true');
+    expect(synthesised(true, Peer.anyIpv4(), open)).toContain('"authenticationEnabled": "true"');
   });
 });

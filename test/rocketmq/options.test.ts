@@ -60,7 +60,7 @@ describe('the options that all products have', () => {
     const resources = resourcesOf(
       cluster((password) => ({ administrator: { password }, extraLines: lines })),
     );
-    expect(JSON.stringify(resources)).toContain(lines[0]);
+    expect(JSON.stringify(resources)).toContain('"maxMessageSize":"2097152"');
     expect(JSON.stringify(resources)).toContain('terraform_data.own.');
   });
 

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { INPUT_VARIABLE } from '../../lib/rollout/agent/input';
-import { DeclaredService, readRequest } from '../../lib/rollout/agent/request';
+import { DeclaredGroup, DeclaredService, readRequest } from '../../lib/rollout/agent/request';
 import { RequestFile } from '../../lib/rollout/delivery/request-file';
 import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';
 import { rollOutsAmong, Triggers } from './announced';
@@ -66,4 +66,15 @@ export function deliveredTexts(resources: object | undefined, host: string): Rec
 /** Finds among `resources` what a plan shows for the group of `host`. */
 export function shownGroup(resources: object | undefined, host: string): Triggers {
   return findRollOut(resources, host).triggers_replace;
+}
+
+/** Lists the texts of all files that the hosts of a stack get, or only of those that end in `suffix`. */
+export function listDeliveredTexts(stack: TerraformStack, suffix = ''): readonly string[] {
+  return stack.node
+    .findAll()
+    .flatMap((each) =>
+      each instanceof RequestFile ? ((each.describe() as Partial<DeclaredGroup>).hosts ?? []) : [],
+    )
+    .flatMap(({ services }) => services.flatMap(({ files }) => files))
+    .flatMap(({ path, text }) => (path.endsWith(suffix) ? text : []));
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import * as brokers from '../../lib';
-import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';
+import { REPAIRS } from '../../lib/rollout/delivery/shown-group';
 import { machineAgents } from '../../lib/rollout/stack/stack-agents';
 import { SshClient } from '../../lib/ssh/agent/client';
 import { SshRequest } from '../../lib/ssh/agent/request';
@@ -51,8 +51,7 @@ describe('SshPlatform', () => {
     new brokers.ZooKeeperEnsemble(beside.stack, 'locks', { platform: beside.platform });
     const [before, after] = [alone, beside].map(({ cache, triggersOf }) => {
       cache();
-      const { [PLACEMENT]: hosts, services } = triggersOf('cache_roll-out') as Record<string, object>;
-      return { hosts, services };
+      return { ...(triggersOf('cache_roll-out') as object), [REPAIRS]: '' };
     });
     expect(JSON.stringify(before)).toContain('/var/lib/brokers/data/messaging/<host>/server');
     expect(after).toEqual(before);

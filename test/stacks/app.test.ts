@@ -4,6 +4,7 @@ import { createApp } from '../../stacks/app';
 import { documentationDiagrams } from '../../stacks/diagrams';
 import { ROOT } from '../docs/repository';
 import { synthesised } from './synthesised';
+import { listDeliveredTexts } from '../rollout/requests';
 
 /** Each architecture with its stack, the hosts of each of its groups, and a setting that makes it what it is. */
 const ARCHITECTURES: readonly [architecture: string, stack: string, hosts: number[], setting: RegExp][] = [
@@ -13,7 +14,7 @@ const ARCHITECTURES: readonly [architecture: string, stack: string, hosts: numbe
   ['disc and RAM nodes', 'ram-nodes', [3, 2], /node_type = ram/],
   ['quorum queues behind HAProxy and Keepalived', 'local', [3, 2], /vrrp_instance/],
   ['RabbitMQ on Alibaba Cloud', 'prod', [3], /alicloud_slb_load_balancer/],
-  ['a warren', 'warren', [2, 2], /server warren-rabbitmq-2 [^"]*? backup\\n/],
+  ['a warren', 'warren', [2, 2], /server warren-rabbitmq-2 .* backup$/m],
   ['a warren with a shared store', 'warren-moving-store', [2, 2], /rabbitmq-store/],
   ['a shovel', 'shovel', [1, 1], /component\W+shovel/],
   ['a federation', 'federation', [1, 1, 1], /component\W+federation-upstream/],
@@ -31,7 +32,9 @@ describe('the app of the checkout', () => {
     const stack = TerraformStack.of(app.node.findChild(name));
     const groups = Map.groupBy(topologyOf(stack).hosts, ({ group }) => group.id);
     expect([...groups.values()].map(({ length }) => length)).toEqual(hosts);
-    expect(JSON.stringify(synthesised(stack).resource)).toMatch(setting);
+    expect([JSON.stringify(synthesised(stack).resource), ...listDeliveredTexts(stack)].join()).toMatch(
+      setting,
+    );
   });
 
   it('has a diagram of each architecture in the manual', () => {

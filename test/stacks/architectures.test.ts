@@ -67,12 +67,12 @@ describe.each(ARCHITECTURE_NAMES)('the architecture %s', (architecture) => {
 });
 
 it.each([
-  ['mirrored', '3.10', 3, /ha-params\\+": 2/],
-  ['ordinary', '4.3', 3, /x-queue-type\\+": \\+"classic/],
-  ['quorum', '4.3', 3, /default_queue_type\\+": \\+"quorum/],
-  ['ram-nodes', '3.10', 3, /node_type = ram/],
+  ['mirrored', '3.10', 3, /ha-params 2/],
+  ['ordinary', '4.3', 3, /x-queue-type classic/],
+  ['quorum', '4.3', 3, /default_queue_type quorum/],
+  ['ram-nodes', '3.10', 3, /node_type\W+ram/],
   ['single', '4.3', 1, /1 host, RabbitMQ/],
-  ['warren', '4.3', 2, /server prod-rabbitmq-2 [^"]*? backup\\n/],
+  ['warren', '4.3', 2, /server prod-rabbitmq-2 [^"]*? backup"/],
 ] as const)('the architecture %s runs on Alibaba Cloud, on %s', (architecture, series, hosts, setting) => {
   const text = prod(ENTRIES[architecture]);
   expect(text).toContain(`registry.example.com/brokers/rabbitmq:${series}-`);
@@ -157,7 +157,7 @@ describe('architectures', () => {
   });
 
   it('send clients to one of two brokers in a warren, which a load balancer cannot', () => {
-    expect(JSON.stringify(local('warren'))).toMatch(/server rabbitmq-2 [^"]*? backup\\n/);
+    expect(JSON.stringify(local('warren'))).toMatch(/server rabbitmq-2 [^"]*? backup"/);
     expect(() => local('warren', { hosts: 3 })).toThrow('got 3: use RabbitMqCluster with hosts 3');
     expect(() => prod({ warren: true })).toThrow(
       'frontEnd: must be haproxy-keepalived for a warren, got nlb',

@@ -131,8 +131,8 @@ describe('settings of Kafka', () => {
     [{ version: '4.3' }, 'registry.example.com/brokers/kafka:4.3.2', { images: { kafka: 'kafka:4.3.2' } }],
     [{ metadataVersion: '4.3' }, /metadataVersion[\\": ]+4\.3/],
     [{ rebalance: true }, /rebalance[\\": ]+true/],
-    [{ timeouts: 'fast' }, 'broker.session.timeout.ms=2500'],
-    [{ settings: { 'delete.topic.enable': false } }, 'delete.topic.enable=false'],
+    [{ timeouts: 'fast' }, '"broker.session.timeout.ms":"2500"'],
+    [{ settings: { 'delete.topic.enable': false } }, '"delete.topic.enable":"false"'],
     [{ topics: { orders: { config: { 'retention.ms': -1 } } } }, /retention\.ms[\\": ]+-1/],
     [{ memoryMiB: 3000 }, /HEAP_MIB\W+1500/],
   ])('%j reach the machines', (keys, text, top = {}) => {

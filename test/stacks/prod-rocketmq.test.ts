@@ -1,7 +1,9 @@
 import { App } from 'cdktf';
+import { parseEnv } from 'node:util';
 import { parseSettings } from '../../lib/environments/settings/settings';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
+import { listDeliveredTexts } from '../rollout/requests';
 import { NETWORK, oneCluster } from './fewest-settings';
 import { Synthesised, synthesised } from './synthesised';
 
@@ -12,6 +14,8 @@ function stackOf(keys: object = {}, top: object = {}): ProdStack {
 }
 
 const prod = (keys?: object, top?: object): Synthesised => synthesised(stackOf(keys, top));
+
+const readFiles = (keys: object, name: string): readonly string[] => listDeliveredTexts(stackOf(keys), name);
 
 const MACHINES = { slb: 3, nlb: 3, 'haproxy-keepalived': 5 } as const;
 
@@ -34,8 +38,10 @@ describe.each(['slb', 'nlb', 'haproxy-keepalived'] as const)('RocketMQ behind %s
 });
 
 it('lets clients of the remoting protocol come back to a pair alone, as nobody else reaches the proxies behind it', () => {
-  const told = (frontEnd: string): string[] | null =>
-    JSON.stringify(prod({ frontEnd })).match(/(?<=remotingAccessAddr[\\": ]+)[\d.]+/g);
+  const told = (frontEnd: string): string[] =>
+    readFiles({ frontEnd }, 'proxy.json').map(
+      (text) => (JSON.parse(text) as { remotingAccessAddr: string }).remotingAccessAddr,
+    );
   const pair = prod({ frontEnd: 'haproxy-keepalived' }).output['rocketmq_remoting_endpoint']?.value;
   expect(new Set(told('haproxy-keepalived'))).toEqual(new Set([String(pair).replace(/:8080$/, '')]));
   expect(new Set(told('slb')).size).toBe(3);
@@ -48,21 +54,24 @@ it.each(['nlb', 'haproxy-keepalived'])('moves every use of the remoting port beh
 });
 
 it('sends remoting clients to one proxy behind a pair, because each proxy assigns queues independently', () => {
-  const text = JSON.stringify(prod({ frontEnd: 'haproxy-keepalived' }));
-  const balances = [...text.matchAll(/ (grpc|remoting)\\[^#]*? balance (\w+)/g)].map(
-    ([, listener, balance]) => `${listener ?? ''} ${balance ?? ''}`,
-  );
-  expect(new Set(balances)).toEqual(new Set(['grpc leastconn', 'remoting first']));
+  const [config = ''] = readFiles({ frontEnd: 'haproxy-keepalived' }, 'haproxy.cfg');
+  const findBalance = (listener: string): string | undefined =>
+    config
+      .split('\n\n')
+      .find((section) => section.split('\n')[0]?.endsWith(` ${listener}`) && section.includes('balance'));
+  expect(findBalance('grpc')).toContain('balance leastconn');
+  expect(findBalance('remoting')).toContain('balance first');
 });
 
 it('has its groups and its replication as they are set', () => {
-  const names = (stack: Synthesised): readonly string[] =>
-    JSON.stringify(stack.resource['terraform_data']).match(/broker-[a-z](?=\.service)/g) ?? [];
-  expect(new Set(names(prod()))).toEqual(new Set(['broker-a', 'broker-b']));
-  expect(new Set(names(prod({ groups: 3 })))).toEqual(new Set(['broker-a', 'broker-b', 'broker-c']));
+  const listValues = (keys: object, name: string): ReadonlySet<string | undefined> =>
+    new Set(readFiles(keys, 'broker.conf').map((text) => parseEnv(text)[name]));
+  expect(listValues({}, 'brokerName')).toEqual(new Set(['broker-a', 'broker-b']));
+  expect(listValues({ groups: 3 }, 'brokerName')).toEqual(new Set(['broker-a', 'broker-b', 'broker-c']));
   expect(() => prod({ hosts: 2 })).toThrow("use 3, or replication 'sync' or 'async'");
-  const article = JSON.stringify(prod({ hosts: 2, replication: 'async' }).resource['terraform_data']);
-  expect(article).toContain('brokerRole=ASYNC_MASTER');
+  expect(listValues({ hosts: 2, replication: 'async' }, 'brokerRole')).toEqual(
+    new Set(['ASYNC_MASTER', 'SLAVE']),
+  );
 });
 
 it.each([

@@ -42,7 +42,7 @@ it('prod can keep the listeners of a minority open', () => {
 });
 
 it('prod replicates the queues of clients, and takes applications, plugins and a disk limit', () => {
-  expect(prod().text).toContain(String.raw`\"default_queue_type\": \"quorum\"`);
+  expect(prod().text).toContain('default_queue_type quorum');
   const { text, stack } = prod({
     applications: ['shop'],
     plugins: ['rabbitmq_shovel'],
@@ -50,7 +50,7 @@ it('prod replicates the queues of clients, and takes applications, plugins and a
   });
   expect(stack.output['rabbitmq_user_shop_password']?.sensitive).toBe(true);
   expect(text).toContain('rabbitmq_shovel');
-  expect(text).toContain('disk_free_limit.absolute = 4096MiB');
+  expect(text).toContain('"disk_free_limit.absolute": "4096MiB"');
 });
 
 describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
@@ -163,7 +163,7 @@ describe('prod', () => {
   });
 
   it('gives the brokers the heartbeat that its front end was checked against', () => {
-    expect(prod({ heartbeatSeconds: 45 }).text).toContain('heartbeat = 45');
+    expect(prod({ heartbeatSeconds: 45 }).text).toContain('"heartbeat": "45"');
   });
 
   it.each([

@@ -110,9 +110,9 @@ describe('settings', () => {
     ['valkey', {}, 'registry.example.com/brokers/valkey:9.1'],
     ['valkey', {}, 'registry.example.com/brokers/redis:8.0', { images: { valkey: 'redis:8.0' } }],
     ['valkey', {}, 'shop-valkey-probe-password', { secrets: 'kms', ramRole: 'brokers' }],
-    ['valkey', { downAfterMilliseconds: 4000 }, /down-after-milliseconds \S+ 4000/],
-    ['valkey', { memoryMiB: 3000 }, 'maxmemory 1500mb'],
-    ['valkey', { settings: { 'client-output-buffer-limit': 'replica 1gb 0 0' } }, 'limit replica 1gb 0 0'],
+    ['valkey', { downAfterMilliseconds: 4000 }, /down-after-milliseconds\S+ 4000/],
+    ['valkey', { memoryMiB: 3000 }, '"maxmemory":"1500mb"'],
+    ['valkey', { settings: { 'client-output-buffer-limit': 'replica 1gb 0 0' } }, 'replica 1gb 0 0'],
     [
       'valkey',
       { users: { app: { channels: ['app:*'] } } },

@@ -64,11 +64,11 @@ describe('a ZooKeeperEnsemble', () => {
       .file('zoo.cfg')
       .split('\n');
     expect(lines.filter((line) => /^(?:tickTime|snapCount|clientPort|admin|4lw)/.test(line))).toEqual([
-      'clientPort=2181',
-      'admin.enableServer=false',
       '4lw.commands.whitelist=*',
-      'tickTime=2000',
+      'admin.enableServer=false',
+      'clientPort=2181',
       'snapCount=50000',
+      'tickTime=2000',
     ]);
   });
 

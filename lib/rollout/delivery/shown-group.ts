@@ -56,9 +56,9 @@ export function renderGroupDiff(
   { containerOf, parts = [], only }: PlatformDiff,
 ): object {
   const placed = group.hosts.flatMap((host) => host.services.map((service) => ({ host, service })));
-  const services = [...Map.groupBy(placed, ({ service }) => service.name)].map(([name, all]) => ({
+  const services = [...Map.groupBy(placed, ({ service }) => service.name)].map(([name, all], index) => ({
     title: `service ${name}`,
-    isUntitled: name === all[0]?.service.software.kind,
+    isUntitled: index === 0 && name === all[0]?.service.software.kind,
     hosts: all.map(({ host, service }) => ({
       ...host,
       values: [

@@ -106,7 +106,7 @@ describe('the diff', () => {
       () => ({ docker: DockerInstallation.fromMirror('https://mirror') }),
       'https://mirror',
     ],
-    ['that Docker is there', () => ({ docker: DockerInstallation.inImage() }), '"kind": "image"'],
+    ['that Docker is there', () => ({ docker: DockerInstallation.inImage() }), 'kind image'],
     ['the registry', () => ({ images }), 'registry.example.com/other/rabbitmq:4.0.9'],
     [
       'who logs in there',

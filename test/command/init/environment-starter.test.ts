@@ -65,6 +65,6 @@ describe.each(FILES)('the environment of init $kind --yaml on $platform', ({ kin
 it.each(FILES.filter(({ kind }) => kind === 'valkey'))(
   'init --yaml gives Valkey on $platform a failover timeout of 5 s',
   ({ text }) => {
-    expect(JSON.stringify(build(text))).toMatch(/down-after-milliseconds \S+ 5000/);
+    expect(JSON.stringify(build(text))).toMatch(/down-after-milliseconds\S+ 5000/);
   },
 );

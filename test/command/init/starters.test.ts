@@ -104,6 +104,6 @@ it.each(Object.entries(STARTERS))(
 it.each(PROGRAMS.filter(({ kind }) => kind === 'valkey'))(
   'init gives Valkey on $platform a failover timeout of 5 s',
   ({ text }) => {
-    expect(JSON.stringify(synthesise(text))).toMatch(/down-after-milliseconds \S+ 5000/);
+    expect(JSON.stringify(synthesise(text))).toMatch(/down-after-milliseconds\S+ 5000/);
   },
 );

@@ -20,23 +20,25 @@ function build(values: object): Synthesised {
 }
 
 function listSitesWith(json: Synthesised, part: string): readonly string[] {
-  return ['near', 'far'].filter((site) => readRollOut(json, `prod-${site}-rabbitmq`).includes(part));
+  return ['near', 'far'].filter((site) =>
+    readRollOut(json, `prod-${site}-rabbitmq`).includes(part.replaceAll(' ', '')),
+  );
 }
 
 describe.each([
-  ['shovel', SHOVEL, 'component:shovel', ['near']],
-  ['federation', FEDERATION, 'component:federation-upstream', ['near', 'far']],
+  ['shovel', SHOVEL, ',shovel ', ['near']],
+  ['federation', FEDERATION, ',federation-upstream', ['near', 'far']],
 ])('the sites of a %s', (_, siteLinks, link, linking) => {
   const keys = { siteLinks, applications: ['shop'], users: { worker: { consume: ['orders'] } } };
   const json = build(describeSites(keys, { clusters: { rabbitmq: { hosts: 3, queues: { audit: null } } } }));
 
   it('have the queue and the links', () => {
-    expect(listSitesWith(json, 'vhost:/,name:orders')).toEqual(['near', 'far']);
+    expect(listSitesWith(json, 'queue orders in /')).toEqual(['near', 'far']);
     expect(listSitesWith(json, link)).toEqual(linking);
   });
 
   it("each get the entry's declarations, which may name the linked queue", () => {
-    for (const part of ['user:shop,vhost:shop', 'user:worker,vhost:/,configure:^$,write:^$,read:^orders$'])
+    for (const part of ['permission of shop in shop', 'worker in /: configure ^$, write ^$, read ^orders$'])
       expect(listSitesWith(json, part)).toEqual(['near', 'far']);
     expect(Object.keys(json.output)).toEqual(
       expect.arrayContaining([
@@ -48,7 +50,7 @@ describe.each([
   });
 
   it('keep the keys that one of them overrides to itself', () => {
-    expect(listSitesWith(json, 'name:audit')).toEqual(['far']);
+    expect(listSitesWith(json, 'queue audit')).toEqual(['far']);
     expect(Object.keys(readMachines(json, 'private_ip')).sort()).toEqual([
       ...[1, 2, 3].map((host) => `prod-far-rabbitmq-${host}`),
       'prod-near-rabbitmq-1',
@@ -62,14 +64,14 @@ it("users and queues may name a federation's exchange", () => {
     users: { web: { produce: ['events'] } },
   };
   const json = build(describeSites({ ...keys, siteLinks: FEDERATION }));
-  for (const part of ['source:events,destination:audit', 'write:^events$'])
+  for (const part of ['binding events to queue audit', 'write ^events$'])
     expect(listSitesWith(json, part)).toEqual(['near', 'far']);
   expect(() => build(describeSites(keys))).toThrow('users.web.produce: must be declared, got events');
 });
 
 it('a queue in another vhost may have the name of a linked one', () => {
   const json = build(describeSites({ applications: ['shop'], queues: { orders: { vhost: 'shop' } } }));
-  expect(listSitesWith(json, 'vhost:shop,name:orders')).toEqual(['near', 'far']);
+  expect(listSitesWith(json, 'queue orders in shop')).toEqual(['near', 'far']);
 });
 
 it.each([

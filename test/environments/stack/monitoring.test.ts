@@ -243,7 +243,7 @@ describe('clusters of the other products', () => {
 });
 
 describe('logFormat', () => {
-  const JSON_LOG = 'log.console.formatter=json';
+  const JSON_LOG = 'log.console.formatter:json';
 
   it('reaches a cluster, and the monitoring host', () => {
     const json = built({ ...SMALL, logFormat: 'json', monitoring: {} });

@@ -65,7 +65,7 @@ describe('an environment with machines', () => {
       },
     });
     expect(stack.output['carts_primary_name']?.value).toBe('myMaster');
-    for (const text of ['+S 2:2', 'sentinel monitor myMaster '])
+    for (const text of ['+S 2:2', '"sentinel monitor":"myMaster '])
       expect(JSON.stringify(stack)).toContain(text);
     expect(JSON.stringify(stack)).toMatch(/cpus\W+1\.5/);
   });

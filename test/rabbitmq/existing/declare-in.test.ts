@@ -2,7 +2,8 @@ import { App, TerraformStack, TerraformVariable } from 'cdktf';
 import { Construct } from 'constructs';
 import { RabbitMqCluster, RabbitMqVersion, Secret } from '../../../lib';
 import { AlibabaCloudProvider } from '../../../lib/alicloud';
-import { DefinitionsDocument } from '../../../lib/rabbitmq/config/definitions';
+import { EFFECTS } from '../../../lib/rollout/delivery/effects';
+import { ACCESS } from '../../../lib/rollout/delivery/shown-texts';
 import { PLATFORMS, SeveralStacks } from '../../alicloud/several-stacks';
 import { one, platformIn, Resources } from '../../docker/fixture';
 import { preparedApp } from '../../prepared-app';
@@ -61,13 +62,17 @@ describe('declareIn', () => {
     mine.vhost('logs').addQueue('audit');
     mine.addVhost('own').addQueue('jobs');
     const step = one(synth('billing'), 'terraform_data', 'deploy_declarations');
-    const { definitions } = step['triggers_replace'] as { definitions: string };
-    expect(JSON.parse(definitions) as DefinitionsDocument).toMatchObject({
-      vhosts: [{ name: 'own', metadata: { default_queue_type: 'classic' } }],
-      users: [],
-      permissions: [{ user: 'administrator', vhost: 'own' }],
-      queues: ['stream', 'classic'].map((type) => ({ arguments: { 'x-queue-type': type } })),
+    const { [EFFECTS.noRestart]: objects, [ACCESS]: access } = step['triggers_replace'] as Record<
+      string,
+      object
+    >;
+    expect(objects).toEqual({
+      'vhost own': 'default_queue_type classic',
+      'exchange shards in /': 'type x-consistent-hash',
+      'queue audit in logs': 'x-queue-type stream',
+      'queue jobs in own': 'x-queue-type classic',
     });
+    expect(Object.keys(access ?? {})).toEqual(['permission of administrator in own']);
   });
 
   it('returns one construct for all scopes of a stack', () => {

@@ -12,6 +12,8 @@ import {
 import { LoadBalancerListener } from '../../../lib/alicloud';
 import { ISecurityGroup } from '../../../lib/core/connections/connections';
 import { drawStack } from '../../../lib/diagram';
+import { EFFECTS } from '../../../lib/rollout/delivery/effects';
+import { ACCESS } from '../../../lib/rollout/delivery/shown-texts';
 import { one, platformOf, resourcesOf, stack } from '../../docker/fixture';
 import { parameters, settings, sites } from '../links/linked-clusters';
 
@@ -184,15 +186,10 @@ describe('declarations on a cluster from attributes', () => {
     const { cluster, shown } = managed({ vhosts: ['rented'] });
     cluster.addVhost('new');
     cluster.addQueue('orders', { vhost: 'rented' }).grantConsume(cluster.addUser('service'));
-    expect(JSON.parse(shown()['definitions'] ?? '')).toEqual({
-      vhosts: [{ name: 'new', description: '', tags: [], metadata: { description: '', tags: [] } }],
-      users: [{ name: 'service', password: '@@secret-json:user-service@@', tags: [] }],
-      permissions: [expect.objectContaining({ user: 'service', vhost: 'rented' })],
-      policies: [],
-      exchanges: [],
-      queues: [expect.objectContaining({ name: 'orders', vhost: 'rented' })],
-      bindings: [],
-    });
+    expect([EFFECTS.noRestart, ACCESS].map((heading) => Object.keys(shown()[heading] ?? {}))).toEqual([
+      ['queue orders in rented', 'secret user-service', 'vhost new'],
+      ['permission of service in rented', 'user service'],
+    ]);
   });
 
   it('are checked against the version', () => {

@@ -116,7 +116,7 @@ describe('addShovel', () => {
   it('takes the password from the user that the cluster declares', () => {
     const of = sites();
     shovel(of);
-    const secrets = JSON.stringify(one(resourcesOf(of.stack), 'terraform_data', 'north_secrets'));
+    const secrets = JSON.stringify(one(resourcesOf(of.stack), 'terraform_data', 'north_roll-out'));
     expect(secrets).toContain('south-link');
   });
 

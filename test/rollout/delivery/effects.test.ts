@@ -35,7 +35,7 @@ function newLines(before: Resources, after: Resources): readonly string[] {
       .split(/\n|\\n/)
       .map((line) => line.trim().replace(/,$/, '')),
   );
-  return to.filter((line) => !from.includes(line));
+  return to.filter((line) => !from.includes(line) && !line.startsWith('"revision"'));
 }
 
 describe.each(Object.entries(PLATFORMS))('a diff on %s', (_, platform) => {
@@ -51,10 +51,10 @@ describe.each(Object.entries(PLATFORMS))('a diff on %s', (_, platform) => {
     const [before = {}, after = {}] = [1024, 2048].map((memoryMiB) =>
       synthesised(platform, 'rabbitmq', { props: { memoryMiB } }),
     );
-    expect(newLines(before, after)).toEqual([
-      expect.stringContaining('quorum_queue.wal_max_size_bytes = 134217728'),
-      '"memoryMiB": 2048',
-      'total_memory_available_override_value = 2048MiB',
+    expect(newLines(before, after).toSorted()).toEqual([
+      '"container memoryMiB": "2048"',
+      '"quorum_queue.wal_max_size_bytes": "134217728"',
+      '"total_memory_available_override_value": "2048MiB"',
     ]);
   });
 
@@ -80,6 +80,21 @@ describe.each(Object.entries(PLATFORMS))('a diff on %s', (_, platform) => {
 });
 
 describe('a diff', () => {
+  it.each([
+    ['rabbitmq', 'a new queue', ['queue it-1 in /']],
+    ['kafka', 'a new topic', ['topic new']],
+    ['kafka', 'a new user', ['secret user-late', 'user late']],
+    ['kafka', 'a setting', ['queued.max.requests']],
+    ['rocketmq', 'a new topic', ['topic new']],
+    ['rocketmq', 'a new user', ['secret user-late', 'user late']],
+    ['valkey', 'a setting', ['tcp-backlog']],
+    ['valkey', 'a new user', ['secret user-late', 'user late of the sentinels', 'user late of the servers']],
+  ] as const)('of %s shows %s once', (product, change, names) => {
+    const [, , program] = CHANGES.find((each) => each[0] === product && each[1] === change) ?? [];
+    const lines = newLines(synthesised(docker, product), synthesised(docker, product, program));
+    expect(lines.flatMap((line) => /^"(.*?)": /.exec(line)?.[1] ?? []).sort()).toEqual(names);
+  });
+
   it.each([
     ['docker', docker, 1],
     ['docker', docker, 3],
@@ -125,7 +140,7 @@ describe('a diff', () => {
     };
     const [before, after] = [synthesised(docker, 'rabbitmq'), synthesised(docker, 'rabbitmq', { more })];
     expect(diff(before, after)[0]).toMatchObject({ service: 'rabbitmq', effect: EFFECTS.restart });
-    expect(newLines(before, after)).toContain('"networkOf": "<host>.network"');
+    expect(newLines(before, after)).toContain('"container networkOf": "<host>.network"');
   });
 
   it('says that another Docker network stops all hosts', () => {
@@ -133,7 +148,7 @@ describe('a diff', () => {
       Object.values(synthesised(docker, 'zookeeper')).map((each) => each.triggers_replace),
     );
     expect(triggers).toHaveProperty(
-      [EFFECTS.fullStop, 'network'],
+      [EFFECTS.fullStop, 'Docker network'],
       expect.stringMatching(/^\$\{docker_network\./),
     );
   });

@@ -38,10 +38,14 @@ export function shownBySetting(file: FileSpec, line = SETTING): FileSpec {
   return { ...file, shownAs: Object.fromEntries(values) };
 }
 
-/** Shows a JSON object by its members, and a list such as `topics` by the names of its items. */
-export function shownByItem(file: FileSpec): FileSpec {
+/**
+ * Shows a JSON object by its members, and a list such as `topics` by the names of its items.
+ * @param repeated the members that the diff shows with another file
+ */
+export function shownByItem(file: FileSpec, repeated: readonly string[]): FileSpec {
   const parts = Object.entries(JSON.parse(file.text) as object).flatMap(
     ([key, member]: [string, unknown]) => {
+      if (repeated.includes(key)) return [];
       if (!Array.isArray(member)) return [[`declared ${key}`, describeJson(member)] as const];
       const kind = key.replace(/s$/, '').replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
       return (member as { name: string; secret?: string }[]).map(

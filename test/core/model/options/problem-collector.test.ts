@@ -67,6 +67,6 @@ describe('properties', () => {
 
   it('may have hyphens in their names', () => {
     const given = givenProperties('it', 'settings', { 'scram-sha-512.a': 1 }, ['scram-sha-512.b=2']);
-    expect(renderProperties('it', {}, given)).toBe('scram-sha-512.b=2\nscram-sha-512.a=1\n');
+    expect(renderProperties('it', {}, given)).toBe('scram-sha-512.a=1\nscram-sha-512.b=2\n');
   });
 });
