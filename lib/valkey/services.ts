@@ -207,5 +207,5 @@ function aclFile(
     ({ name: user, rules }) => [`user ${user} of the ${role}s`, rules[role].join(' ')] as const,
   );
   const file = privateFile(`/etc/valkey/${name}`, renderUsersAcl(role, accounts), effect);
-  return { ...file, shownAs: Object.fromEntries(users) };
+  return { ...file, isDeclarations: true, shownAs: Object.fromEntries(users) };
 }

@@ -27,6 +27,7 @@ export interface DeliveredFile {
   readonly text: string;
   readonly onChange: ChangeEffect;
   readonly onReplace?: ChangeEffect;
+  readonly isDeclarations?: boolean;
   /** Parts by name that a diff shows in place of the text. */
   readonly shownAs?: Readonly<Record<string, string>>;
 }
@@ -41,12 +42,12 @@ export function deliveredFiles(host: HostSpec, service: ServiceSpec): readonly D
   const files: DeliveredFile[] = [
     manifestOf(service),
     { path: '/etc/hosts', deliveredTo: HOSTS_PATH, text: hostNames(host), onChange: 'none' },
-    ...service.files.map(({ path, text, onChange, onReplace, shownAs }) => ({
+    ...service.files.map(({ path, text, onChange, onReplace, isDeclarations, shownAs }) => ({
       path,
       deliveredTo: DELIVERY_DIRECTORY + path,
       text,
       onChange,
-      ...omitUndefined({ onReplace, shownAs }),
+      ...omitUndefined({ onReplace, isDeclarations, shownAs }),
     })),
   ];
   // A bundle is made of whole lines, and an empty line means nothing in every format used here.

@@ -51,6 +51,7 @@ export function definitionsFile(document: DefinitionsDocument): FileSpec {
   return {
     path: DEFINITIONS_PATH,
     text: jsonWithTokens(renderDefinitions(document)),
+    isDeclarations: true,
     shownAs: describeDefinitions(document),
     mode: '0400',
     owner: 'rabbitmq',

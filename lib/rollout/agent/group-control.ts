@@ -135,6 +135,7 @@ export function groupControlOf(
     hosts,
     readyTimeoutSeconds: group.readyTimeoutSeconds,
     declaredTimeoutSeconds: group.readyTimeoutSeconds,
+    sharesDeclarations: group.joinedCommand !== undefined && group.joinsEachHost !== true,
     waitsForProgress: group.waitsForProgress === true,
     measureProgress: () => measureHosts(hosts),
     describeProgress: describeWork,

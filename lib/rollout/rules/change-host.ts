@@ -5,7 +5,7 @@ import { describeTimeout } from './readiness';
 import { disrupt, haltIfCancelled } from './safe-point';
 import { awaitSafetyChecks, handOver, warnOfUnavailable } from './safety-checks';
 import { TargetWithState } from './missing-services';
-import { Run, Target, ask, askUnlessDown, isServer, describeReplacement } from './targets';
+import { Run, Target, ask, askUnlessDown, inParallel, isServer, describeReplacement } from './targets';
 
 /** From the weakest to the strongest. */
 const EFFECTS: readonly Effect[] = ['none', 'reload', 'restart'];
@@ -73,6 +73,20 @@ export async function changeHost(
     hasStopped: stopping.length > 0,
     failures: [...failures.values()],
   };
+}
+
+/**
+ * Installs new declarations on all hosts at once. They stop nothing, so they need no order.
+ * @returns false if a service needs a restart after all, and the hosts must be changed one by one
+ */
+export async function installDeclarations(run: Run, targets: readonly TargetWithState[]): Promise<boolean> {
+  await haltIfCancelled();
+  const steps = await inParallel(targets, (target) => prepare(run, target));
+  if (listStopping(steps).length > 0) return false;
+  // A server may compare its users with those of the others while it reloads.
+  if (run.group.sharesDeclarations !== true) for (const step of steps) await act(run, step);
+  await inParallel(targets, (target) => askUnlessDown(target, (service) => service.markFilesApplied()));
+  return true;
 }
 
 function listStopping(steps: readonly Step[]): readonly TargetWithState[] {

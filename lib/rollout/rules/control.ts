@@ -36,6 +36,8 @@ export interface ServiceState {
   readonly changesMachine?: boolean;
   /** Whether a differing file is already known to need a restart. `put` may find more. @default false */
   readonly needsRestart?: boolean;
+  /** Whether only declarations differ, such as queues and users with their passwords. @default false */
+  readonly hasOnlyNewDeclarations?: boolean;
   /** Whether it has all files from an earlier run, which did not see it healthy with them. @default false */
   readonly isUnconfirmed?: boolean;
   /** Names an expired certificate between the hosts that the declared files renew. @default none */
@@ -328,6 +330,9 @@ export interface IGroupControl {
 
   /** Notifies the group that all hosts are healthy. Returns a line for each resulting change. */
   joined?(): Promise<string>;
+
+  /** Whether `joined` applies the declarations for all hosts, so that none must reload them. @default false */
+  readonly sharesDeclarations?: boolean;
 
   /** Asks all servers how far they are with loading and copying data. Never throws. */
   measureProgress?(): Promise<readonly Amount[]>;

@@ -1,3 +1,4 @@
+import { installDeclarations } from './change-host';
 import { IGroupControl, RollOutError, RollOutIo } from './control';
 import { mergeEqualErrors } from './equal-errors';
 import { addFullStopForRenewal } from './expired-certificates';
@@ -45,8 +46,9 @@ async function applyChanges(run: Run): Promise<void> {
   const work = await check(run, inspected);
   const creation = await createMissing(run, work.all);
   await failIfHostsAreMissing(run, work, creation);
-  const hasStopped = await changeEachHost(run, work, creation.created);
-  await declare(run, work);
+  const isInstalled = needsNoOrder(work, creation) && (await installDeclarations(run, work.changing));
+  const hasStopped = !isInstalled && (await changeEachHost(run, work, creation.created));
+  await declare(run, work.all, !isInstalled && work.changing.length > 0);
   if (hasStopped || needsRebalance(run, work, creation.created)) await rebalance(run);
   await printWarnings(run);
 }
@@ -146,6 +148,15 @@ async function failIfHostsAreMissing(
   throw new RollOutError(mergeEqualErrors([...reasons, ...rollOver.failures]).join('\n'));
 }
 
+/** Whether all services are healthy, and only their declarations change. */
+function needsNoOrder({ changing, unhealthy }: Work, { created }: CreationResult): boolean {
+  return (
+    changing.length > 0 &&
+    unhealthy.length + created.length === 0 &&
+    changing.every((found) => found.state.hasOnlyNewDeclarations === true && !needsStop(found))
+  );
+}
+
 /**
  * Changes the running hosts one by one. An unhealthy host can fail this phase or the next, so the healthy
  * ones get the declarations before and after it.
@@ -193,11 +204,14 @@ async function declareWithoutUnhealthy(run: Run, all: readonly TargetWithState[]
   }
 }
 
-/** Waits until all services are healthy, and applies the declarations. Waits again after a change. */
-async function declare(run: Run, { all, changing }: Work): Promise<void> {
+/**
+ * Waits until all services are healthy, and applies the declarations. Waits again after a change.
+ * @param isAnnounced whether the hosts were already reported as healthy
+ */
+async function declare(run: Run, all: readonly TargetWithState[], isAnnounced: boolean): Promise<void> {
   // Hosts with a bad certificate may never find each other.
   await verify(all, 'files');
-  await awaitHealthy(run, all, changing.length > 0);
+  await awaitHealthy(run, all, isAnnounced);
   await verify(all, 'listeners');
   const { group } = run;
   const output = await withProgress(

@@ -136,3 +136,29 @@ describe('effect of a change', () => {
     expect(told.map((line) => line.split(':')[0])).toEqual(['a', 'b', 'c']);
   });
 });
+
+describe('new declarations', () => {
+  const change = { files: { '/declared.json': '2' } };
+  const onAll = (call: string): string[] => ['a', 'b', 'c'].map((host) => `${host} ${call}`);
+
+  it('reach all hosts at once, and each reloads its own', async () => {
+    const group = await serving();
+    await group.declare(change).run();
+    expect(group.actions).toEqual([...['put', 'reload', 'settled'].flatMap(onAll), 'group joined']);
+  });
+
+  it('are applied once if the hosts share them', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c'], { sharesDeclarations: true })
+      .declare(START)
+      .deployed();
+    await group.declare(change).run();
+    expect(group.actions).toEqual([...['put', 'settled'].flatMap(onAll), 'group joined']);
+  });
+
+  it('go host by host if one turns out to need a restart', async () => {
+    const group = await serving();
+    group.service('b').instead['put'] = () => [{ path: '/removed.conf', effect: 'restart' }];
+    await group.declare(change).run();
+    expect([group.stopped, group.violations]).toEqual([['b'], []]);
+  });
+});

@@ -13,6 +13,7 @@ const QUESTIONS = /^\S+ (inspect|check.*|ready.*|whyDown|mayStop|leads)$/;
 
 /** Options of a `FakeGroup`. */
 export interface FakeOptions {
+  readonly sharesDeclarations?: boolean;
   readonly waves?: readonly (readonly string[])[];
   /** Whether each host has an independent exporter in addition to its member of the group. */
   readonly exporters?: boolean;
@@ -103,7 +104,7 @@ export class FakeGroup {
     this.unfinished = true;
     try {
       await rollOut(
-        { ...this.control(), resumed },
+        { ...this.control(), resumed, sharesDeclarations: this.options.sharesDeclarations === true },
         {
           print: (line) => this.printed.push(line),
           now: () => this.clock.now(),

@@ -86,6 +86,8 @@ export class FakeService implements IServiceControl {
         ...(this.has('expired') &&
           !Object.values(declared.files).includes('expired') && { renewsExpired: 'the certificate' }),
         needsRestart: differing.some((path) => effectOf(path) === 'restart'),
+        hasOnlyNewDeclarations:
+          container.due.size === 0 && differing.some((path) => path.startsWith('/declared')),
         isUnconfirmed: differing.length === 0 && container.due.size > 0,
       };
     });

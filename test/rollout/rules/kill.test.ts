@@ -24,6 +24,12 @@ const THREE = ['a', 'b', 'c'];
 const SCENARIOS: readonly Scenario[] = [
   { title: 'a file that needs nothing', hosts: THREE, change: { files: { '/x.txt': '2' } }, instead: OLD },
   { title: 'a reload', hosts: THREE, change: { files: { '/x.json': '2' } }, instead: OLD },
+  {
+    title: 'declarations',
+    hosts: THREE,
+    change: { files: { '/declared.json': '2' } },
+    instead: { files: { '/declared.json': '3', '/x.conf': '2' } },
+  },
   { title: 'a restart', hosts: THREE, change: { files: { '/x.conf': '2' } }, instead: OLD },
   {
     title: 'a restart of one host',
