@@ -32,10 +32,18 @@ export class Deployment {
   private readonly directory = mkdtempSync(join(tmpdir(), 'brokers-bench-'));
 
   /** @param program the program in this folder that synthesises the stack */
-  public constructor(program = 'local-app', context: object = {}) {
+  public constructor(
+    private readonly program = 'local-app',
+    context: object = {},
+  ) {
+    this.setContext(context);
+  }
+
+  /** Replaces the context of the following commands. */
+  public setContext(context: object): void {
     const settings = {
       language: 'typescript',
-      app: app(program),
+      app: app(this.program),
       projectId: 'brokers-bench',
       sendCrashReports: 'false',
       context,

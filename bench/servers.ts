@@ -1,74 +1,127 @@
-/**
- * Measures `cdktf deploy` on three bare servers, and compares it with a script that uses `ssh`, `docker load`
- * and `docker run`.
- */
-import { join } from 'node:path';
+/** Compares everyday work on three servers with an Ansible playbook. */
+import { Connection } from 'rabbitmq-client';
+import { load } from '../scripts/load';
 import { Servers } from '../simulator/lib';
-import { must } from './command';
-import { measurements, Stages, stagesOf, total } from './deploy';
-import { Deployment } from './deployment';
-import { deployPrograms, imageOf } from './machine';
-import { PREFIX, ROOT, SERVERS_SUBNET } from './names';
-import { Part, ratio } from './report';
+import { rabbitMqClient } from '../test/e2e/traffic/rabbitmq';
+import { Traffic } from '../test/e2e/traffic/traffic';
+import { timeRounds } from './alternation';
+import { BenchError, must } from './command';
+import { deployPrograms } from './machine';
+import { PREFIX, SERVERS_SUBNET } from './names';
+import { Playbook } from './playbook/playbook';
+import { ISide, Workload } from './playbook/side';
+import { Stack } from './playbook/stack';
+import { Measurement, Part, ratio } from './report';
+
+/** The steps, with the most that each may take of the playbook's time. */
+const TARGETS = {
+  'first deploy': 1.25,
+  preview: 0.45,
+  'deploy without changes': 0.45,
+  'one more queue': 0.8,
+  'one more user': 0.8,
+  'rolling restart': 1,
+} as const;
+type Step = keyof typeof TARGETS;
+type Times = Readonly<Record<Step | 'longest wait in the restart', readonly number[]>>;
 
 const ROUNDS = 3;
-const STAGES = [
-  ['compiled and synthesised', /Initializing the backend/],
-  ['planned', /Plan: \d+ to add/],
-  ['machines checked, image exported', /: receiving \S+ \(\d+ MB\)/],
-  ['image loaded, tried and saved', /terraform_data\.\S*prepar\S+: Creation complete/],
-  ['brokers ready and joined', /terraform_data\.\S*roll-out\S+: Creation complete/],
-  ['all', /^done$/],
-] as const;
+const USER = 'user-1';
+const listNames = (kind: string, length: number): string[] =>
+  Array.from({ length }, (_, index) => `${kind}-${index + 1}`);
+const FIRST: Workload = {
+  users: listNames('user', 20),
+  queues: listNames('queue', 50),
+  consumerTimeout: 1_800_000,
+};
+const METHOD = [
+  'Each side gets three new simulated Debian servers, and declares 20 users and 50 bound quorum queues, without TLS. The restart changes `consumer_timeout` under numbered traffic.',
+  "The playbook in `bench/playbook` uses pipelining and persistent connections, installs Debian's package, and imports one file of definitions when that changes. It waits for a spare replica, drains and rebalances in a restart.",
+  "It does not check the servers, the new configuration or the cluster's id, takes no lock, sets no firewall, finds no drift in the broker, and deletes nothing that was removed. The deploy does all that. Its servers have Docker, and its image is already built.",
+];
 
-/** Measures the first deploy on servers. @throws BenchError when either cluster does not become healthy */
+/** @throws BenchError if a step fails, or the restart loses a message */
 export async function measureServers(say: (line: string) => void): Promise<Part> {
-  const ours: Stages[] = [];
-  const byHand: number[] = [];
-  const image = imageOf('rabbitmq');
-  for (let round = 1; round <= ROUNDS; round++) {
-    const stages = await onBareServers(deploy);
-    say(`  round ${round}: cdktf deploy ${total(stages).toFixed(1)} s`);
-    const seconds = await onBareServers((servers) => runScript(servers, image));
-    say(`  round ${round}: script ${seconds.toFixed(1)} s`);
-    ours.push(stages);
-    byHand.push(seconds);
-  }
+  const tools = await load<{ provideAnsible(): Promise<string> }>('python-tools');
+  const programs = await tools.provideAnsible();
+  const measure = async (name: string, create: (servers: Servers) => ISide): Promise<Times> => {
+    const times = await onBareServers(create);
+    for (const [step, values] of Object.entries(times))
+      say(`  ${name}, ${step}: ${values.map((each) => each.toFixed(1)).join(', ')} s`);
+    return times;
+  };
+  const sides = {
+    cdktf: await measure('cdktf', (servers) => new Stack(servers)),
+    playbook: await measure('playbook', (servers) => new Playbook(servers, programs, false)),
+    Mitogen: await measure('Mitogen', (servers) => new Playbook(servers, programs, true)),
+  };
+  const ansible = /core (\S+)\]/.exec(await must(`${programs}/ansible-playbook`, ['--version']))?.[1];
   return {
     title: 'Servers',
-    method: [
-      'Measures the time to a healthy RabbitMQ cluster on three simulated machines that have Docker but no image. `cdktf deploy` on `SshPlatform` alternates with `bench/ssh-run.sh`, each time on new machines.',
-      'The script saves the same image once, loads and runs it on all machines in parallel with the same plugins, and waits until each node listens and sees the others.',
-      'It checks no machine, saves no archive from which a pruned image can be loaded again, and installs no unit.',
-      'Stages are counted from the start of the command.',
+    method: METHOD,
+    programs: [
+      ...(await deployPrograms()).filter((each) => !each.startsWith('HAProxy')),
+      `ansible-core ${ansible}`,
     ],
-    programs: (await deployPrograms()).filter((program) => !program.startsWith('HAProxy')),
-    measurements: [...measurements('cdktf deploy', ours), { what: 'script', unit: 's', values: byHand }],
-    figures: [ratio('servers: cdktf deploy / script', ours.map(total), byHand, { atMost: 1.3 })],
-    remarks: ['The machines share the CPUs of the computer that deploys, and keep their images in memory.'],
+    measurements: Object.entries(sides).flatMap(([side, times]) =>
+      Object.entries(times).map(([step, values]): Measurement => ({
+        what: `${side}: ${step}`,
+        unit: 's',
+        values,
+      })),
+    ),
+    figures: (Object.keys(TARGETS) as Step[]).flatMap((step) => [
+      ratio(`${step}: cdktf / playbook`, sides.cdktf[step], sides.playbook[step], { atMost: TARGETS[step] }),
+      ratio(`${step}: cdktf / Mitogen`, sides.cdktf[step], sides.Mitogen[step]),
+    ]),
+    remarks: ['The servers share the CPUs of the computer that deploys, and keep their images in memory.'],
   };
 }
 
-async function onBareServers<Result>(work: (servers: Servers) => Promise<Result>): Promise<Result> {
+async function onBareServers(create: (servers: Servers) => ISide): Promise<Times> {
   const servers = await Servers.start(`${PREFIX}servers`, SERVERS_SUBNET);
+  const side = create(servers);
   try {
-    return await work(servers);
+    return await timeSteps(
+      side,
+      servers.logins.map((login) => `${login.split('@')[1]}:5672`),
+    );
   } finally {
+    side.remove();
     await servers.remove();
   }
 }
 
-async function deploy({ logins: machines, sshConfig }: Servers): Promise<Stages> {
-  const deployment = new Deployment('servers-app', { servers: { machines, sshConfig } });
-  try {
-    return stagesOf(await deployment.deploy(), STAGES);
-  } finally {
-    deployment.remove();
-  }
+async function timeSteps(side: ISide, hosts: readonly string[]): Promise<Times> {
+  let workload = FIRST;
+  const change = (rounds: number, describe: () => Partial<Workload>): Promise<readonly number[]> =>
+    timeRounds(rounds, () => side.deploy((workload = { ...workload, ...describe() })));
+  const times = {
+    'first deploy': await change(1, () => ({})),
+    preview: await timeRounds(ROUNDS, () => side.preview(workload)),
+    'deploy without changes': await change(ROUNDS, () => ({})),
+    'one more queue': await change(ROUNDS, () => ({
+      queues: listNames('queue', workload.queues.length + 1),
+    })),
+    'one more user': await change(ROUNDS, () => ({ users: listNames('user', workload.users.length + 1) })),
+  };
+  const password = await side.readPassword();
+  await assertDeclared(new Connection({ hosts: [...hosts], username: USER, password }), workload);
+  const access = { amqp_endpoint: hosts.join(), administrator_name: USER, administrator_password: password };
+  const traffic = await Traffic.start(rabbitMqClient(access, 'queue-1'));
+  const restart = await change(1, () => ({ consumerTimeout: 600_000 })).catch(async (error: unknown) => {
+    await traffic.stop();
+    throw error;
+  });
+  const { lost, longestWaitSeconds } = await traffic.stop();
+  if (lost.length > 0) throw new BenchError(`${lost.length} confirmed messages were lost`);
+  return { ...times, 'rolling restart': restart, 'longest wait in the restart': [longestWaitSeconds] };
 }
 
-async function runScript({ logins, sshConfig }: Servers, image: string): Promise<number> {
-  const started = performance.now();
-  await must(join(ROOT, 'bench/ssh-run.sh'), [sshConfig, image, ...logins], { timeoutSeconds: 300 });
-  return (performance.now() - started) / 1000;
+async function assertDeclared(connection: Connection, { queues }: Workload): Promise<void> {
+  try {
+    for (const queue of queues) await connection.queueDeclare({ queue, passive: true });
+  } finally {
+    await connection.close();
+  }
 }

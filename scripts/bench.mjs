@@ -57,7 +57,7 @@ that does nothing else.
                   users        a first deploy with 10,000 users against one with 1,000 (6 min)
                   newcomer     an install, and the first cluster without a registry (5 min)
                   demo         the first demo of a new clone; needs root (3 min)
-                  servers      cdktf deploy on three bare servers against a script of ssh and docker (4 min)
+                  servers      everyday changes on three servers against an Ansible playbook (10 min); needs PyPI
                   boot         machines with the user data of prod, from power-on until all serve (3 min)
                   day-two      restarts, growth and shrinking of such machines while messages flow (10 min)
                   throughput   through our proxies, a minimal HAProxy, and directly (10 min); needs Java and Maven

@@ -52,12 +52,19 @@ export const QUESTIONS: readonly Question[] = [
     answer: 'cdktf deploy',
     beside: ['docker run', 'with plain `docker run`'],
   },
-  {
-    what: 'RabbitMQ: three bare servers to a cluster, over SSH',
+  ...(
+    [
+      ['first deploy', 'three bare servers to a cluster'],
+      ['preview', '`cdktf diff` without changes'],
+      ['one more queue', 'add a queue'],
+      ['rolling restart', 'a rolling restart'],
+    ] as const
+  ).map(([step, what]): Question => ({
+    what: `RabbitMQ over SSH: ${what}`,
     part: 'Servers',
-    answer: 'cdktf deploy',
-    beside: ['script', 'with a shell script'],
-  },
+    answer: `cdktf: ${step}`,
+    beside: [`playbook: ${step}`, 'with an Ansible playbook'],
+  })),
   { what: 'RocketMQ: deploy two groups of two brokers', part: 'RocketMQ', answer: 'cdktf deploy' },
   {
     what: 'RabbitMQ: boot five ECS machines until healthy',

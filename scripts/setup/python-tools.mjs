@@ -11,6 +11,7 @@ import { hasApt } from './system.mjs';
 /** The packages of each environment. Pinned, because another release may report other problems. */
 const ENVIRONMENTS = {
   checkov: { checkov: '3.4.20' },
+  ansible: { 'ansible-core': '2.22.1', mitogen: '0.3.54' },
   'python-lint': { ruff: '0.17.9', mypy: '2.5.0' },
 };
 /** .python-version asks for 3.14, because checkov needs orjson, which has no build for 3.15. */
@@ -31,6 +32,11 @@ export async function provideCheckov() {
 export async function providePythonLinters() {
   const programs = await provide('python-lint');
   return { ruff: join(programs, 'ruff'), mypy: join(programs, 'mypy') };
+}
+
+/** Installs Ansible and Mitogen if they are missing. Resolves to the folder with their programs. */
+export function provideAnsible() {
+  return provide('ansible');
 }
 
 /** Resolves to the folder with the programs of the environment `name`. */

@@ -34,6 +34,7 @@ export async function openImageServer(
   server: ReachedMachine,
   machine: SshMachine,
   io: RollOutIo,
+  keepsArchives: boolean,
 ): Promise<ImageServer> {
   const { login, address } = server;
   const engine = new MachineEngine(machine);
@@ -55,10 +56,10 @@ export async function openImageServer(
       if (code !== 0) throw new AgentError(engineReason(stderr));
     },
     load: async (archive) => {
-      await sendImages(machine, archive, io);
       // The server's own archives may be damaged. Without their ids, they are saved again.
       const ids = Object.keys(archive.names).map((name) => `${archiveOf(pool.name, name)}.id`);
       await machine.exec(commandLine('rm', '-f', ...ids));
+      await sendImages(machine, archive, io, keepsArchives ? pool.name : undefined);
     },
   };
 }

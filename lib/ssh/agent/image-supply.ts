@@ -18,10 +18,12 @@ type ImageProvider = (server: ReachedMachine, names?: readonly string[]) => Prom
 export class ImageSupply {
   private readonly servers = new Map<string, Promise<ImageServer>>();
 
+  /** @param keepsArchives whether the servers keep what they receive. A mere check leaves no files */
   public constructor(
     private readonly pool: Pool,
     private readonly request: SshRequest,
     private readonly machineOf: (login: string) => SshMachine,
+    private readonly keepsArchives = true,
   ) {}
 
   /** Lets `work` provide images, for which `peers` are asked first. Then removes the temporary archives. */
@@ -84,7 +86,7 @@ export class ImageSupply {
 
   private open(server: ReachedMachine): Promise<ImageServer> {
     return this.servers.getOrInsertComputed(server.address, () =>
-      openImageServer(this.request, server, this.machineOf(server.login), this.pool.io),
+      openImageServer(this.request, server, this.machineOf(server.login), this.pool.io, this.keepsArchives),
     );
   }
 

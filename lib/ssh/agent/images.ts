@@ -10,7 +10,7 @@ import { AgentError } from '../../rollout/agent/agent-error';
 import { engineReason } from '../../rollout/agent/engine/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { SshRequest } from './request';
-import { imagesAt } from './saved-images';
+import { archiveOf, imagesAt } from './saved-images';
 import { SshMachine } from './ssh-machine';
 
 /** Lists the images that any deployment has sent. No other image is ever removed. */
@@ -31,11 +31,16 @@ export async function missingImages(
   return images.filter(({ name }) => stdout.split('\n').includes(name));
 }
 
-/** Loads a local archive into a machine's engine. @throws AgentError */
+/**
+ * Loads a local archive into a machine's engine.
+ * @param deployment keeps the archive of a single image, which it would otherwise save again. @default none
+ * @throws AgentError
+ */
 export async function sendImages(
   machine: SshMachine,
   { path, names }: ImageArchive,
   io: RollOutIo,
+  deployment?: string,
 ): Promise<void> {
   const { size } = statSync(path);
   io.print(`${machine.name}: receiving ${Object.keys(names).join(', ')} (${formatBytes(size)})`);
@@ -44,7 +49,10 @@ export async function sendImages(
     name,
     shortName(withTag(name)) === shortName(saved) ? name : saved,
   ]);
-  const command = scriptCommand('ssh-load-images', SENT, ...pairs);
+  const [first = '', savedAs] = pairs;
+  const isKeepable = deployment !== undefined && pairs.length === 2 && first === savedAs;
+  const kept = isKeepable ? archiveOf(deployment, first) : '';
+  const command = scriptCommand('ssh-load-images', SENT, kept, String(size), ...pairs);
   let file: { readonly bytesRead: number } = { bytesRead: 0 };
   const progress = setInterval(() => {
     const percent = Math.floor((100 * file.bytesRead) / size);

@@ -56,6 +56,7 @@ export class Preparation implements IPreparation {
       await this.tryImages(
         servers.filter(({ offer }) => offer === undefined),
         previous,
+        false,
       );
     const untried = servers.flatMap((server) => listUntried(server, { awaitsRules, isFit }));
     this.pool.io.print(this.tableOf([...this.findings, ...untried]));
@@ -81,7 +82,7 @@ export class Preparation implements IPreparation {
     }
     await inParallel(servers, (server) => this.configure(server));
     await inParallel(servers, (server) => this.provideDocker(server));
-    await this.tryImages(servers, previous);
+    await this.tryImages(servers, previous, true);
     this.assertFit('No service was changed.');
     await inParallel(servers, (server) => this.keepImages(server));
     if (this.problems.length > 0) pool.io.print(this.tableOf(this.problems));
@@ -162,11 +163,15 @@ export class Preparation implements IPreparation {
   }
 
   /** Sends the missing images, and starts each with the options of its units. */
-  private async tryImages(servers: readonly Server[], previous: DeploymentRecord | undefined): Promise<void> {
+  private async tryImages(
+    servers: readonly Server[],
+    previous: DeploymentRecord | undefined,
+    keepsArchives: boolean,
+  ): Promise<void> {
     const { pool, request } = this;
     // A machine that is removed from the code may be the only one with an image.
     const { reached } = await pool.survey([...pool.settings.machines, ...(previous?.machines ?? [])]);
-    const findings = await new ImageSupply(pool, request, this.machineOf).use(
+    const findings = await new ImageSupply(pool, request, this.machineOf, keepsArchives).use(
       [...new Set(reached)],
       (provide) =>
         inParallel(servers, async (server) => {

@@ -45,7 +45,7 @@ it.each([
     ['app'],
     'pull',
   ],
-  ['a server receives', nodeScript('ssh-load-images').text, ['/dev/null', 'app', 'app'], 'load'],
+  ['a server receives', nodeScript('ssh-load-images').text, ['/dev/null', '', '0', 'app', 'app'], 'load'],
   ['a unit restores', loadCommand('shop', 'app')[2]?.replaceAll('/usr/bin/', ''), [], 'load'],
 ])('flushes an image that %s', (_, script, args, action) => {
   const fakes =
