@@ -146,7 +146,7 @@ function addressOf(name: string): string {
 /** The first column of the table in docs/alicloud.md, one entry per row. */
 function rows(): string[] {
   const section = /\n## What a change does[^]*?(?=\n##)/.exec(PAGE)?.[0] ?? '';
-  return [...section.matchAll(/^\| (`.*?|[a-z].*?) *\|/gm)].map(([, cell = '']) => cell).slice(1);
+  return [...section.matchAll(/^\| (`.*?|[a-z].*?) *\|/gm)].map(([, cell = '']) => cell);
 }
 
 /** Returns the setting `clusters` of the file, with `keys` in its entry. */

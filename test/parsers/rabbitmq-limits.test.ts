@@ -71,8 +71,9 @@ describe.each(STACKS)('the stack %s', (stack) => {
     expect(await readLimits(`vhost-limits/${name}`)).toEqual({ 'max-queues': 2 });
   });
 
-  it('removes limits that were removed from the code', async () => {
-    await deploy(stack, define(name, {}));
+  it('removes limits that were removed from the code, before it declares more queues', async () => {
+    await deploy(stack, define(name, { queues: ['jobs', 'mail', 'third'] }));
+    expect(await call('GET', `queues/${name}`)).toHaveLength(3);
     expect([await readLimits(`vhost-limits/${name}`), await readLimits(`user-limits/${name}`)]).toEqual([
       {},
       {},

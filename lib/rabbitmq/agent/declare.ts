@@ -6,6 +6,7 @@ import { DefinitionsDocument } from '../config/definitions';
 import { listDeclarationCalls, loginCall } from './calls';
 import { assertRedeclarable } from './default-type';
 import { findDrift } from './drift';
+import { findName } from './entries';
 import { ManagedObjects } from './managed-objects';
 import { ApiCaller, send, UnreachableApiError } from './management-api';
 import { applyOnlyUsers, OnlyUsers } from './only-users';
@@ -144,6 +145,10 @@ async function sendAll(
   ];
   // A new `max-length` would drop a backlog before the generated policies follow it.
   if (managed !== undefined) await applySafePolicies(applied, ask);
+  // A removed limit would still reject the new queues.
+  await managed?.revoke(
+    managed.removedEntries.filter((entry) => findName(entry, 'component') === 'vhost-limits'),
+  );
   for (const call of listDeclarationCalls(users.applied)) await ask(call);
   for (const name of users.renewed) await closeConnections(ask, name);
   const lifted = (await managed?.revoke(users.lifted)) ?? [];

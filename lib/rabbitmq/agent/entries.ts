@@ -70,7 +70,7 @@ export function holdsData({ path: [collection = ''] }: Entry): boolean {
 }
 
 /** Returns the user or the vhost that an entry belongs to, if its kind has one. */
-export function findName({ path }: Entry, member: 'user' | 'vhost'): string | undefined {
+export function findName({ path }: Entry, member: 'user' | 'vhost' | 'component'): string | undefined {
   const members: readonly string[] =
     Object.values(PATHS).find(([collection]) => collection === path[0]) ?? [];
   return path[path[0] === `${member}s` ? 1 : members.indexOf(member)];

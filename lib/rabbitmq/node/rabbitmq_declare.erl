@@ -5,7 +5,7 @@
 %% The management API is not used: extra lines may move, close or encrypt it, or change who may log in.
 -module(rabbitmq_declare).
 -export([declare/2, repair/2, restore/2, apply_file/2, rotate/2, apply_users/4, import_items/2, begin_import/4,
-  end_import/5, conclude/3, drain_ending/3]).
+  end_import/5, conclude/3, prepare_import/3]).
 -import(rabbitmq_node, [fail/3, retry/2]).
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
 -import(rabbitmq_ledger, [entries/1, left/2, handed_over/2, pending/2]).
@@ -125,8 +125,11 @@ end_import(Definitions, Wanted, Live, Left, Record) ->
   [remove({Id, Live}) || Id <- Access].
 
 %% Empties the queues of the federation links that an import and `end_import` will end.
--spec drain_ending(rabbitmq_items:items(), rabbitmq_items:items(), list()) -> ok.
-drain_ending(Wanted, Live, Left) -> drain_links(list_ending(Wanted, list_revoked(Left), Live)).
+%% Lifts the removed limits of vhosts, which would reject the new queues.
+-spec prepare_import(rabbitmq_items:items(), rabbitmq_items:items(), list()) -> term().
+prepare_import(Wanted, Live, Left) ->
+  drain_links(list_ending(Wanted, list_revoked(Left), Live)),
+  [remove({Id, Live}) || {{_, #{<<"component">> := <<"vhost-limits">>}} = Id, delete} <- Left].
 
 -spec list_revoked(list()) -> [rabbitmq_items:id()].
 list_revoked(Left) -> [Id || {Id, delete} <- Left, not holds_messages(Id)].
@@ -149,7 +152,7 @@ apply_file(Scope, #{nodes := Nodes} = Context) ->
   Left = left(Ledger, Definitions),
   (IsTaken andalso Due ++ Left =:= []) orelse assert_possible(Definitions, Live, Ledger),
   Due =:= [] orelse tell(overwritten(Applied, Live)),
-  drain_ending(Wanted, Live, Left),
+  prepare_import(Wanted, Live, Left),
   begin_import(Definitions, Live, Ledger, Record),
   (IsTaken andalso Due =:= []) orelse begin
     mark_import(unfinished),

@@ -7,7 +7,7 @@
 -import(rabbitmq_vet, [assert_possible/3]).
 -import(rabbitmq_deployed, [is_policy/1]).
 -import(rabbitmq_kept, [keep/3]).
--import(rabbitmq_declare, [apply_users/4, import_items/2, begin_import/4, end_import/5, conclude/3, drain_ending/3]).
+-import(rabbitmq_declare, [apply_users/4, import_items/2, begin_import/4, end_import/5, conclude/3, prepare_import/3]).
 -import(rabbitmq_link_queues, [assert_removable/4]).
 -import(rabbitmq_locked, [find_locks/3, with_locks/2, describe_locks/1]).
 -import(rabbitmq_secret_times, [record_times/1]).
@@ -45,7 +45,7 @@ run(Action, Definitions, #{nodes := Nodes}) ->
   tell(rabbitmq_vet:overwritten(Applied, Live) ++ [told(Each) || {{Kind, _}, [_ | _]} = Each <- Found, is_fixed(Kind)]),
   Left = left(Ledger, Definitions),
   assert_removable(Wanted, [Id || {Id, delete} <- Left], Live, false),
-  drain_ending(Wanted, Live, Left),
+  prepare_import(Wanted, Live, Left),
   begin_import(Definitions, Live, Ledger, Record),
   map_size(Wanted) > 0 andalso import_items(Wanted, Nodes),
   end_import(Definitions, Wanted, Live, Left, Record),

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { run } from '../../../scripts/command';
 import { MachineCloud, MachineNetwork, startMachineCloud } from '../../../simulator/lib';
 import { EmptyProject } from '../../package/empty-project';
-import { FirstProject, succeeding } from '../support/first-project';
+import { allowDebianBuilds, FirstProject, succeeding } from '../support/first-project';
 
 const CIDR = '172.26.228.0/22';
 const installed = new EmptyProject([]);
@@ -81,6 +81,7 @@ beforeAll(async () => {
   cpSync(join(installed.installed('cdktf-brokers'), 'examples/composition'), project.directory, {
     recursive: true,
   });
+  allowDebianBuilds(project.directory, 'stacks.mts');
   network = await MachineNetwork.create('e2e-composition', CIDR);
   const servicesFolder = mkdtempSync(join(installed.directory, 'services-'));
   cloud = await startMachineCloud(network, undefined, { servicesFolder });

@@ -22,9 +22,9 @@ export function loginIn(uri: string): Login {
 }
 
 /** Chooses Debian's builds for the machines of the project in `directory`, so that a deploy needs no registry. */
-export function allowDebianBuilds(directory: string): void {
+export function allowDebianBuilds(directory: string, program = 'main.mts'): void {
   for (const [name, place, line] of [
-    ['main.mts', /(?<=(?:Ssh|Ecs)Platform\(\w+, '[\w-]+', \{)/g, " imageSource: 'debian',"],
+    [program, /(?<=(?:Ssh|Ecs)Platform\(\w+, '[\w-]+', \{)/g, " imageSource: 'debian',"],
     ['environments/prod.yaml', /^(?=clusters:)/m, 'imageSource: debian\n'],
   ] as const) {
     const file = join(directory, name);
