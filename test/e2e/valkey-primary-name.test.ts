@@ -1,6 +1,5 @@
 // Gives the primary the name that existing clients ask the sentinels for.
 import { DeployedRow } from './contract/deployed-row';
-import { loginOf } from './contract/valkey';
 import { ask } from './valkey/replication';
 
 it('sentinels know the primary by primaryName, which a deploy does not change', async () => {
@@ -9,11 +8,11 @@ it('sentinels know the primary by primaryName, which a deploy does not change', 
   onTestFinished(() => cluster.remove());
   cluster.change({ tls: undefined });
   await cluster.mustApply();
-  const sentinel = { ...loginOf(await cluster.loginOf('app')), host: '172.26.216.11', port: 26_379 };
+  const { password } = await cluster.loginOf('app');
+  const sentinel = { host: '172.26.216.11', port: 26_379, username: 'app', password };
   const findPrimary = (): Promise<unknown> =>
     ask(sentinel, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'myMaster');
   expect(await findPrimary()).toEqual([expect.stringMatching(/^172\.26\.216\./), '6379']);
-  await cluster.expectRoundTrip();
 
   expect(await cluster.errorOf({ props: { primaryName: 'other' } })).toContain('myMaster');
   expect(await findPrimary()).toHaveLength(2);

@@ -140,7 +140,14 @@ describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
         define(
           { a: { 'max-length': number } },
           {
-            users: [{ name: 'clerk', password, tags: number === 1 ? ['administrator'] : ['management'] }],
+            // Another password would lock the user out.
+            users: [
+              {
+                name: 'clerk',
+                password: 'hush-clerk',
+                tags: number === 1 ? ['administrator'] : ['management'],
+              },
+            ],
             parameters: [
               {
                 vhost: VHOST,
