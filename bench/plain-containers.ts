@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { packScripts } from '../lib/core/node/archive';
 import { AgentGroup } from '../lib/docker/agent/request';
 import { BenchError } from './command';
 import { SynthesisedLocalStack } from './synthesised-stack';
@@ -76,7 +77,8 @@ function writeFiles(
   secrets: Map<string, string>,
 ): void {
   writeFile(join(root, UNPACK), unpack, 0o755);
-  for (const { name, text } of service.scripts) writeFile(join(root, '/opt/brokers/bin', name), text, 0o755);
+  for (const { name, text } of packScripts(service.scripts))
+    writeFile(join(root, '/opt/brokers/bin', name), text, 0o755);
   for (const { deliveredTo, text } of service.files) writeFile(join(root, deliveredTo), text, 0o644);
   for (const { name, value } of service.secrets)
     writeFile(join(root, '/etc/brokers/secrets', name), secretFor(secrets, value), 0o644);

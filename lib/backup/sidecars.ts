@@ -3,19 +3,12 @@ import { describeProgram } from '../core/model/hosts/components';
 import { GroupSpec, HostSpec, mainServiceOf } from '../core/model/hosts/host';
 import { programs } from '../core/model/hosts/image-needs';
 import { readableFile } from '../core/model/hosts/server-service';
-import {
-  Command,
-  SCRIPTS_DIRECTORY,
-  ScriptSpec,
-  ServiceSecret,
-  ServiceSpec,
-} from '../core/model/hosts/service';
+import { Command, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../core/model/hosts/service';
 import { isAdded, sidecarService } from '../core/model/hosts/sidecar';
 import { portVariables, SidecarPorts, sidecarPorts } from '../core/model/hosts/sidecar-ports';
 import { BACKUP_FORMAT, BACKUP_SIDECAR, USER_SEED } from '../core/model/product/backup';
 import { ISecret } from '../core/model/secrets/secret';
-import { pythonModule } from '../core/node/python-module';
-import { nodeScript, pythonScript } from '../core/node/script';
+import { listScripts } from '../core/node/archive';
 import { SavedCluster } from '../core/savable';
 import { BackupTarget } from './target';
 
@@ -26,9 +19,6 @@ const AGENT = `${SCRIPTS_DIRECTORY}/backup-courier`;
 const AUTHORITY = '/etc/backup/authority.pem';
 /** Opening a repository takes restic 64 MiB, and its packs as much again. */
 const SIDECAR_MIB = 128;
-const MODULES =
-  'access advice catalog check history identity link progress record repair repository schedule settings ' +
-  'state take';
 
 /** The checked options of a `Backup`. */
 export interface SidecarSettings {
@@ -52,7 +42,7 @@ export function addBackupSidecars(
   cluster: SavedCluster,
   settings: SidecarSettings,
 ): GroupSpec {
-  const { scripts: _, userSeed: __, sidecarPort, ...declared } = cluster;
+  const { userSeed: _, sidecarPort, ...declared } = cluster;
   const ports = sidecarPorts(sidecarPort);
   const home = `/var/lib/${cluster.product}/restore`;
   const link = { name: 'backup-link', secret: settings.link };
@@ -61,9 +51,7 @@ export function addBackupSidecars(
   const serviceOf = (service: ServiceSpec): ServiceSpec => {
     if (service.name === source)
       return withAgent(asSource(service, cluster, link, ports), home, cluster.program);
-    return isAdded(service.name) || cluster.restoresOn === 'live'
-      ? service
-      : withAgent(withScripts(service, cluster.scripts), home);
+    return isAdded(service.name) || cluster.restoresOn === 'live' ? service : withAgent(service, home);
   };
   const hostOf = (host: HostSpec): HostSpec => {
     if (!sourceHosts.includes(host)) return host;
@@ -93,28 +81,23 @@ export function addBackupSidecars(
 /** Equips the source service, which hands the backup files to the sidecar. */
 function asSource(
   service: ServiceSpec,
-  { scripts, userSeed }: SavedCluster,
+  { userSeed }: SavedCluster,
   link: ServiceSecret,
   ports: SidecarPorts,
 ): ServiceSpec {
   const seed =
     userSeed === undefined ? [] : [{ name: USER_SEED, secret: userSeed, onChange: 'none' } as const];
   return {
-    ...withScripts(service, scripts),
+    ...service,
     environment: { ...service.environment, ...portVariables(ports, 'keeper') },
     secrets: [...service.secrets, link, ...seed],
   };
 }
 
-function withScripts(service: ServiceSpec, scripts: readonly ScriptSpec[]): ServiceSpec {
-  const added = scripts.filter(({ name }) => service.scripts.every((each) => each.name !== name));
-  return { ...service, scripts: [...service.scripts, ...added] };
-}
-
 /** @param program answers the sidecar. A service without one only waits during a restore */
 function withAgent(service: ServiceSpec, home: string, program: Command = ['-']): ServiceSpec {
   return {
-    ...withScripts(service, [nodeScript('backup-courier')]),
+    ...service,
     command: [AGENT, home, 'start', program.join(' '), ...service.command],
     imageNeeds: { ...service.imageNeeds, ...programs('bash') },
     operations: { ...service.operations, ready: [AGENT, home, 'ready', ...service.operations.ready] },
@@ -150,11 +133,7 @@ function backupSidecar(
       readableFile('/etc/backup/settings.json', `${JSON.stringify(file, null, 2)}\n`, 'restart'),
       ...(authority === undefined ? [] : [readableFile(AUTHORITY, `${authority}\n`, 'restart')]),
     ],
-    scripts: [
-      ...['install-files', 'run-as'].map(nodeScript),
-      pythonScript('backup-node'),
-      ...['node_command', ...MODULES.split(' ').map((name) => `backup_${name}`)].map(pythonModule),
-    ],
+    scripts: listScripts('backup'),
     secrets: [{ name: 'backup-key', secret: key }, ...Object.values(credentials)]
       .map((secret): ServiceSecret => ({ ...secret, onChange: 'restart' }))
       .concat(link),

@@ -7,7 +7,7 @@ import { Listener, ListenerTarget } from './listener';
 import { ValidationError } from './model/errors';
 import { GroupSpec, HostAlias } from './model/hosts/host';
 import { LOG_FORMATS } from './model/hosts/log-format';
-import { ServiceSpec } from './model/hosts/service';
+import { SCRIPTS_DIRECTORY, ServiceSpec } from './model/hosts/service';
 import { assertAdvertisable } from './model/network/advertised-addresses';
 import { has, OptionKind } from './model/options/option-kinds';
 import { assertKind, assertOptions, omitUndefined, OptionNames } from './model/options/options';
@@ -19,7 +19,6 @@ import { Login } from './model/secrets/login';
 import { assertSecret, ISecret } from './model/secrets/secret';
 import { TlsRoute } from './model/tls/client-tls';
 import { ServedTls } from './model/tls/tls';
-import { bashProgram } from './node/program';
 import { ClientAccess, describeDefaultAccess, summariseGroup, usersOn, wayInTo } from './operator-spec';
 import { OPTIONS } from './options.generated';
 import { addPageUrl } from './page-url';
@@ -233,7 +232,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
         ...access.page,
       };
       return {
-        ...(commands && { ...commands, drillSender: bashProgram('drill-sender') }),
+        ...(commands && { ...commands, drillSender: [`${SCRIPTS_DIRECTORY}/drill-sender`] }),
         ...{ texts, endpoints, separator, hasUnknownFront, users: usersOn(spec, logins ?? this.logins) },
         ...omitUndefined({ formatEndpoints, page, notes, outputsAt, tls, usesTls }),
       };

@@ -1,7 +1,8 @@
 import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { ProductCommands, Recovery } from '../core/model/product/operator';
-import { pythonProgram, pythonProgramWith } from '../core/node/program';
 
+/** The entry point of the scripts. */
+export const NODE = `${SCRIPTS_DIRECTORY}/kafka-node`;
 /** Classes below `org.apache.kafka.tools`, by the name of Kafka's own script. */
 const TOOLS = {
   'kafka-topics': 'TopicCommand',
@@ -16,14 +17,13 @@ const TOOLS = {
 
 /** Reads the programs behind `cli`, `status` and `drill`. */
 export function kafkaCommands(): ProductCommands {
-  const drill = pythonProgram('kafka-drill');
-  const tools = Object.entries(TOOLS).map(([name, tool]) => [name, [...drill, 'tool', tool]] as const);
+  const tools = Object.entries(TOOLS).map(([name, tool]) => [name, [NODE, 'cli', tool]] as const);
   return {
     tools: Object.fromEntries(tools),
-    drill,
-    takesWrites: pythonProgram('kafka-takes-writes', 'check'),
-    progress: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'progress'],
-    warnings: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'warnings'],
+    drill: [NODE, 'drill'],
+    takesWrites: [NODE, 'takes-writes'],
+    progress: [NODE, 'move-progress'],
+    warnings: [NODE, 'warnings'],
     remedies: {
       'disk-full': [
         {
@@ -48,9 +48,9 @@ export function kafkaCommands(): ProductCommands {
       ],
     },
     recover: describeRecovery(),
-    backlogs: pythonProgramWith(['kafka_offsets'], 'kafka-backlogs', 'list'),
+    backlogs: [NODE, 'backlogs'],
     singleReplicas: {
-      command: pythonProgram('kafka-single-replicas', 'list'),
+      command: [NODE, 'single-replicas'],
       what: 'topics',
       advice:
         'To keep them available, declare each with replicationFactor: 3 and its current config, ' +
@@ -63,7 +63,7 @@ export function kafkaCommands(): ProductCommands {
 /** Reads the program behind `recover`, which dedicated controllers have too. */
 export function describeRecovery(): Recovery {
   return {
-    command: pythonProgram('kafka-recovery'),
+    command: [NODE, 'recovery'],
     survivorLimit:
       'Without a majority of its hosts, Kafka serves neither producers with acks=all nor consumer groups. ' +
       'Bring back or replace the other machines, and deploy.',

@@ -1,10 +1,9 @@
 import { Construct } from 'constructs';
 import { HostGroup, HostGroupProps } from '../core/host-group';
 import { GroupSpec } from '../core/model/hosts/host';
-import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { ProductMetrics } from '../core/model/product/metrics';
 import { NO_CLIENTS } from '../core/operator-spec';
-import { describeRecovery } from './commands';
+import { describeRecovery, NODE } from './commands';
 import { KafkaDeclarations } from './declarations/declarations';
 import { controllersOn, KafkaMember } from './members';
 import { endpointsOf } from './metrics/jmx-exporter';
@@ -12,8 +11,6 @@ import { KAFKA } from './product';
 import { controllerService } from './servers';
 import { CHECK_TOPICS, withTopicCheck } from './services';
 import { KafkaSettings } from './settings';
-
-const MEMBERS = `${SCRIPTS_DIRECTORY}/kafka-members`;
 
 /** Holds what dedicated controllers know of their cluster. */
 export interface ControlledCluster {
@@ -67,8 +64,8 @@ export class ControllerGroup extends HostGroup {
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
       waitsForProgress: settings.waitsForProgress === true,
       checkCommand: CHECK_TOPICS,
-      joinedCommand: [MEMBERS, 'forget'],
-      leaveCommand: [MEMBERS, 'leave'],
+      joinedCommand: [NODE, 'controllers-joined'],
+      leaveCommand: [NODE, 'controllers-leave'],
       operator: () => ({ ...NO_CLIENTS, recover: describeRecovery() }),
     };
   }

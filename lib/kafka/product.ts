@@ -1,8 +1,6 @@
 import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { Product } from '../core/model/product/product';
 import { userNameCheck } from '../core/model/secrets/login';
-import { pythonModule } from '../core/node/python-module';
-import { pythonScript } from '../core/node/script';
 import { kafkaCommands } from './commands';
 import { INNER_USER } from './declarations/user';
 import { FORWARDED_PORTS_ABOVE, KAFKA_PORTS } from './members';
@@ -27,7 +25,6 @@ export const KAFKA: Product<KafkaVersion> = {
       'Quotas, and the offsets of groups without members, are replaced. Missing topics and ACLs are added. ' +
       'Messages are not restored.',
     program: [`${SCRIPTS_DIRECTORY}/kafka-backup`],
-    scripts: [pythonScript('kafka-backup'), ...['kafka_backup_plan', 'restore_report'].map(pythonModule)],
     restoresOn: 'live',
     trial: { classes: { cluster: 'KafkaCluster', version: 'KafkaVersion' }, props: { hosts: 1 } },
   }),

@@ -1,21 +1,20 @@
 import { describeJavaProduct } from '../core/model/hosts/components';
 import { javaServer, programs } from '../core/model/hosts/image-needs';
 import { privateFile, readableFile, serverService } from '../core/model/hosts/server-service';
-import { PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { PortSpec, ServiceSpec } from '../core/model/hosts/service';
 import { shownByItem, shownBySetting } from '../core/model/hosts/shown-parts';
 import { tcpPort } from '../core/model/network/ports';
 import { SecretForm } from '../core/model/secrets/secret-form';
 import { ISecret } from '../core/model/secrets/secret';
+import { listScripts } from '../core/node/archive';
 import { javaFailures } from '../core/node/java-failure';
-import { pythonProgram } from '../core/node/program';
-import { pythonModule } from '../core/node/python-module';
-import { nodeScript, pythonScript, sourceOf } from '../core/node/script';
 import {
   clientCertificate,
   interNodeCertificate,
   ServedCertificate,
   withCertificates,
 } from '../core/tls/served-certificate';
+import { NODE } from './commands';
 import { certificateNames } from './config/cluster-json';
 import { ClientListener } from './config/listeners';
 import { renderLog4j2Properties } from './config/log4j2-properties';
@@ -25,29 +24,8 @@ import { KAFKA } from './product';
 import { KafkaSettings } from './settings';
 
 const PROPERTIES = '/etc/kafka/server.properties';
-const NODE = `${SCRIPTS_DIRECTORY}/kafka-node`;
-const END_WAIT = 'kafka-end-wait.java';
 /** Asks the brokers whether they accept the declared topics, and whether an unset option deletes data. */
-export const CHECK_TOPICS = [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'check'];
-/** Lists the modules that the scripts of both roles import. */
-const MODULES = [
-  'node_command',
-  'kafka_protocol',
-  'kafka_partitions',
-  'kafka_cluster',
-  'kafka_logs',
-  'kafka_room',
-  'kafka_watchers',
-  'kafka_write_stop',
-  'kafka_isolation',
-  'kafka_bootstrap',
-  'kafka_quorum',
-  'kafka_controller_rules',
-  'kafka_refill',
-  'kafka_refill_rules',
-  'kafka_retention',
-  'kafka_last_start',
-];
+export const CHECK_TOPICS = [NODE, 'check-topics'];
 /** The password is a quoted string in a JAAS line inside Java properties. */
 const INNER_PASSWORD_FORM: SecretForm = {
   pattern: '[A-Za-z0-9._~+/=-]+',
@@ -99,12 +77,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
       readableFile('/etc/kafka/log4j2.properties', renderLog4j2Properties(settings.logFormat), 'restart'),
       readableFile('/etc/kafka/cluster.json', server.clusterJson, 'none'),
     ],
-    scripts: [
-      ...['install-files', 'kafka-entrypoint'].map(nodeScript),
-      ...['kafka-format', 'kafka-node', 'kafka-members', 'kafka-watcher'].map(pythonScript),
-      ...MODULES.map(pythonModule),
-      pythonModule('server_progress'),
-    ],
+    scripts: listScripts('kafka'),
     secrets: [
       {
         name: INNER_PASSWORD,
@@ -115,8 +88,9 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     ],
     ports: [...ports, tcpPort(`${role}-watcher`, WATCHER_PORTS[role], 'group')],
     operations: {
+      status: [NODE, 'status'],
       ready: [NODE, 'ready'],
-      progress: pythonProgram('kafka-loading'),
+      progress: [NODE, 'progress'],
       mayStop: [NODE, 'may-stop'],
       ...(role === 'controller' ? { leads: [NODE, 'leads'] } : {}),
       check: [NODE, 'check'],
@@ -127,7 +101,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
   });
 }
 
-/** Adds the scripts that run cluster-wide commands and apply dynamic properties. */
+/** Lets a broker run cluster-wide commands and apply dynamic properties. */
 export function withDeclarations(
   broker: ServiceSpec,
   declaredJson: string,
@@ -141,23 +115,13 @@ export function withDeclarations(
       shownByItem(readableFile('/etc/kafka/declared.json', declaredJson, 'none'), ['properties']),
     ],
     restartCauseFiles: [PROPERTIES],
-    scripts: [
-      ...broker.scripts,
-      ...['kafka-group', 'kafka-broker'].map(nodeScript),
-      ...['kafka-replicas', 'kafka-settings', 'kafka-lost-by-restart', 'kafka-migrate'].map(pythonScript),
-      ...['kafka_placement', 'kafka_move_record', 'kafka_moves', 'kafka_expiry', 'expiry_lines'].map(
-        pythonModule,
-      ),
-      ...listDeclarationScripts(),
-      { name: END_WAIT, text: sourceOf(END_WAIT) },
-    ],
     secrets: [...broker.secrets, ...passwords, { name: 'record-key', secret: recordKey }],
     operations: {
       ...broker.operations,
-      remember: [`${SCRIPTS_DIRECTORY}/kafka-broker`, 'remember'],
-      reload: [`${SCRIPTS_DIRECTORY}/kafka-broker`, 'reload'],
-      lostByRestart: [`${SCRIPTS_DIRECTORY}/kafka-lost-by-restart`, 'list'],
-      restartCause: [`${SCRIPTS_DIRECTORY}/kafka-settings`, 'restart-cause'],
+      remember: [NODE, 'remember'],
+      reload: [NODE, 'reload'],
+      lostByRestart: [NODE, 'lost-by-restart'],
+      restartCause: [NODE, 'restart-cause'],
     },
   };
 }
@@ -170,30 +134,7 @@ export function withTopicCheck(controller: ServiceSpec, topicsJson: string): Ser
       ...controller.files,
       { ...readableFile('/etc/kafka/declared.json', topicsJson, 'none'), shownAs: {} },
     ],
-    scripts: [...controller.scripts, ...listDeclarationScripts()],
   };
-}
-
-function listDeclarationScripts(): ServiceSpec['scripts'] {
-  const modules = [
-    'ledger',
-    'kafka_acls',
-    'kafka_users',
-    'kafka_topics',
-    'kafka_overrides',
-    'kafka_client_listener',
-    'kafka_deployed',
-    'kafka_kept',
-    'kafka_user_record',
-    'kafka_replication',
-    'kafka_membership',
-    'kafka_durability',
-    'kafka_mirrors',
-    'kafka_offsets',
-    'deployed_users',
-    'drift_lines',
-  ];
-  return [pythonScript('kafka-declare'), ...modules.map(pythonModule)];
 }
 
 /** Adds a server's certificates. A broker reloads its client-facing certificate without a restart. */
@@ -226,9 +167,5 @@ export function withKafkaCertificates(
     );
   }
   if (certificates.length === 0) return server;
-  return withCertificates(
-    { ...server, scripts: [...server.scripts, nodeScript('java-pair')] },
-    member.address,
-    certificates,
-  );
+  return withCertificates(server, member.address, certificates);
 }

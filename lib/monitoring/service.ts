@@ -2,7 +2,7 @@ import { describeProgram, PYTHON } from '../core/model/hosts/components';
 import { programs, serverOf } from '../core/model/hosts/image-needs';
 import { serverService } from '../core/model/hosts/server-service';
 import { Command, SCRIPTS_DIRECTORY, ServiceOperations, ServiceSpec } from '../core/model/hosts/service';
-import { nodeScript } from '../core/node/script';
+import { listScripts } from '../core/node/archive';
 import { CommonSettings } from '../core/server-group';
 import { MONITORING } from './product';
 
@@ -12,7 +12,7 @@ export const DATA_FOLDER = `/var/lib/${MONITORING.kind}`;
 
 /** The parts in which the services of the monitoring host differ. */
 export interface MonitoringService extends Partial<
-  Pick<ServiceSpec, 'environment' | 'files' | 'scripts' | 'secrets' | 'ports' | 'localPorts'>
+  Pick<ServiceSpec, 'environment' | 'files' | 'secrets' | 'ports' | 'localPorts'>
 > {
   readonly name: string;
   readonly label: string;
@@ -31,7 +31,7 @@ export interface MonitoringService extends Partial<
 
 /** Describes a service of the monitoring host. */
 export function monitoringService(settings: CommonSettings, given: MonitoringService): ServiceSpec {
-  const { name, label, hasData, files = [], scripts = [], secrets = [], ports = [], localPorts = [] } = given;
+  const { name, label, hasData, files = [], secrets = [], ports = [], localPorts = [] } = given;
   const ready = [`${SCRIPTS_DIRECTORY}/port-ready`, given.readyAt];
   const service = serverService(MONITORING, settings, {
     name,
@@ -45,7 +45,7 @@ export function monitoringService(settings: CommonSettings, given: MonitoringSer
     stopTimeoutSeconds: 30,
     reservedMemoryMiB: given.reservedMemoryMiB,
     ...{ files, secrets, ports, localPorts },
-    scripts: [...['install-files', 'run-as', 'port-ready'].map(nodeScript), ...scripts],
+    scripts: listScripts('monitoring'),
     operations: { ready, ...given.operations },
   });
   return {

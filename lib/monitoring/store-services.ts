@@ -4,7 +4,6 @@ import { shownByChecksum } from '../core/model/hosts/shown-parts';
 import { tcpPort } from '../core/model/network/ports';
 import { Login } from '../core/model/secrets/login';
 import { ISecret, NamedSecret, secretPlaceholder } from '../core/model/secrets/secret';
-import { nodeScript } from '../core/node/script';
 import { CommonSettings } from '../core/server-group';
 import { clientCertificate, withCertificates } from '../core/tls/served-certificate';
 import { AlertingPorts } from './alerting/ports';
@@ -154,13 +153,9 @@ export function ruleEvaluator({
 }
 
 /** Lets `program` read the changed file `name` before a deploy installs it. */
-function defineFileCheck(
-  program: string,
-  flag: string,
-  name: string,
-): Pick<MonitoringService, 'scripts' | 'operations'> {
+function defineFileCheck(program: string, flag: string, name: string): Pick<MonitoringService, 'operations'> {
   const check = [`${SCRIPTS_DIRECTORY}/monitoring-check`, program, flag, `${FOLDER}/${name}`];
-  return { scripts: [nodeScript('monitoring-check')], operations: { check } };
+  return { operations: { check } };
 }
 
 /** The pages sort by these names, and open the first. */

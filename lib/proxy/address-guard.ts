@@ -1,7 +1,7 @@
 import { programs } from '../core/model/hosts/image-needs';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
 import { ADDRESS_GUARD, sidecarService } from '../core/model/hosts/sidecar';
-import { nodeScript } from '../core/node/script';
+import { listScripts } from '../core/node/archive';
 
 /**
  * Describes the sidecar that removes the VIP from a host within a second after its proxy was killed.
@@ -17,7 +17,7 @@ export function addressGuard({ software, environment }: ServiceSpec): ServiceSpe
     environment,
     capabilities: ['NET_ADMIN'],
     reservedMemoryMiB: 8,
-    scripts: ['install-files', 'proxy-address-guard'].map(nodeScript),
+    scripts: listScripts('proxy'),
     // The shell ignores the options that a roll-out appends.
     ready: ['bash', '-c', 'test -e /run/brokers/started', 'ready'],
   });

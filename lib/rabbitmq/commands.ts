@@ -1,13 +1,10 @@
-import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { ClientOutput, ProductCommands } from '../core/model/product/operator';
 import { PresentedCertificate } from '../core/model/tls/client-tls';
-import { bashProgram } from '../core/node/program';
-import { nodeScript } from '../core/node/script';
 import { ClientAccess } from '../core/operator-spec';
 import { listCaFile, listSpringBundle } from '../core/tls/client-settings';
 import { DefinitionsBuilder } from './declarations/definitions-builder';
 import { RABBITMQ_REMEDIES } from './remedies';
-import { erlangScript } from './service/node-scripts';
+import { nodeCommand } from './service/node-scripts';
 
 const TOOLS = [
   'rabbitmqctl',
@@ -20,24 +17,18 @@ const TOOLS = [
 /** Reads the programs behind `cli`, `drill` and `switch-over`. */
 export function rabbitMqCommands(): ProductCommands {
   // A limit of 0 seconds means no limit.
-  const tool = (name: string) =>
-    [name, ['env', 'LIMIT=0', `${SCRIPTS_DIRECTORY}/rabbitmq-cli`, name]] as const;
+  const tool = (name: string) => [name, ['env', 'LIMIT=0', ...nodeCommand('cli', name)]] as const;
   return {
     tools: Object.fromEntries(TOOLS.map(tool)),
-    drill: bashProgram('rabbitmq-drill'),
-    takesWrites: bashProgram(
-      'rabbitmq-takes-writes',
-      erlangScript('rabbitmq_takes_writes', 'script').text,
-      nodeScript('rabbitmq-expired').text,
-    ),
+    drill: nodeCommand('drill'),
+    takesWrites: nodeCommand('takes-writes'),
     remedies: RABBITMQ_REMEDIES,
-    recover: { command: bashProgram('rabbitmq-recovery') },
-    // Not inline, so that `status` fits into one cloud command. Hosts of earlier releases do not have it.
-    warnings: ['sh', '-c', '[ ! -e $0 ] || $0', `${SCRIPTS_DIRECTORY}/rabbitmq-warnings`],
-    backlogs: bashProgram('rabbitmq-backlogs'),
-    leads: bashProgram('rabbitmq-drill', 'leads-most'),
+    recover: { command: nodeCommand('recovery') },
+    warnings: nodeCommand('warnings'),
+    backlogs: nodeCommand('backlogs'),
+    leads: nodeCommand('drill', 'leads-most'),
     singleReplicas: {
-      command: bashProgram('rabbitmq-single-replicas'),
+      command: nodeCommand('single-replicas'),
       what: 'unreplicated queues',
       advice:
         'A classic queue has one replica. To convert it to a quorum queue, see ' +

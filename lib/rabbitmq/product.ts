@@ -1,10 +1,8 @@
 import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { Product } from '../core/model/product/product';
-import { nodeScript } from '../core/node/script';
 import { rabbitMqCommands } from './commands';
 import { AMQP } from './listeners/protocols';
 import { OPTIONS } from './options.generated';
-import { erlangScript } from './service/node-scripts';
 import { RabbitMqVersion } from './versions/version';
 
 /** The product, with its default ports. The settings of a group may change them. */
@@ -26,11 +24,6 @@ export const RABBITMQ = {
       'Users, permissions, policies and links with the same names are replaced, unless the code declares them. ' +
       'Restored policies apply to existing messages immediately, and restored links start. Messages are not restored.',
     program: [`${SCRIPTS_DIRECTORY}/rabbitmq-backup`],
-    scripts: [
-      nodeScript('rabbitmq-backup'),
-      erlangScript('rabbitmq_import'),
-      erlangScript('rabbitmq_backup_plan'),
-    ],
     restoresOn: 'live',
     trial: { classes: { cluster: 'RabbitMqCluster', version: 'RabbitMqVersion' }, props: { hosts: 1 } },
   }),

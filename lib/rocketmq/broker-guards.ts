@@ -1,32 +1,12 @@
 import { readableFile } from '../core/model/hosts/server-service';
-import { Command, FileSpec, SCRIPTS_DIRECTORY, ScriptSpec } from '../core/model/hosts/service';
-import { pythonModule } from '../core/node/python-module';
-import { pythonScript } from '../core/node/script';
+import { Command, FileSpec } from '../core/model/hosts/service';
 import { DELETE_WHEN } from './config/broker-conf';
 import { STORE_LAYOUT } from './config/broker-rules';
 import { ServerSettings } from './config/server-settings';
 import { numberOf } from './config/value-kinds';
+import { NODE } from './product';
 import { RocketMqService } from './services';
 
-const SETTINGS = `${SCRIPTS_DIRECTORY}/rocketmq-settings`;
-const KEPT = `${SCRIPTS_DIRECTORY}/rocketmq-kept`;
-/** The modules that compare a broker's retention with the code. */
-export const RETENTION_MODULES = [
-  'drift_lines',
-  'expiry_lines',
-  'rocketmq_retention',
-  'rocketmq_retention_drift',
-];
-/** The modules that read and change a broker's users, and the record of managed objects among them. */
-export const USER_MODULES = [
-  'deployed_users',
-  'ledger',
-  'rocketmq_access',
-  'rocketmq_departure',
-  'rocketmq_fingerprints',
-  'rocketmq_ledger',
-  'rocketmq_users',
-];
 /** The properties besides `fileReservedTime` that `rocketmq_retention.py` compares. */
 const RETENTION_PROPERTIES = [
   'deleteWhen',
@@ -50,11 +30,11 @@ export function listRetention(settings: ServerSettings): Readonly<Record<string,
 export function brokerGuards(
   settings: ServerSettings,
   isElected: boolean,
-): Required<Pick<RocketMqService, 'files' | 'scripts' | 'operations'>> {
+): Required<Pick<RocketMqService, 'files' | 'operations'>> {
   const { retentionHours, isRetentionGiven, brokerProperties } = settings;
   // The settings are arguments, since a broker that gets another image is given no files to check.
   const check = [
-    SETTINGS,
+    NODE,
     'check',
     `enableControllerMode=${isElected}`,
     ...Object.entries(STORE_LAYOUT).map(
@@ -64,28 +44,14 @@ export function brokerGuards(
   ];
   return {
     files: isRetentionGiven ? [retentionFile(retentionHours)] : [],
-    scripts: [
-      ...[isElected ? 'rocketmq-elected' : 'rocketmq-fixed', 'rocketmq-watch'].map(pythonScript),
-      pythonModule(isElected ? 'rocketmq_election' : 'rocketmq_refill'),
-      ...['rocketmq_peers', 'rocketmq_store', 'rocketmq_truncation'].map(pythonModule),
-      ...['rocketmq_provision', 'rocketmq_fifo', 'rocketmq_offsets'].map(pythonModule),
-      ...['rocketmq-lockouts', 'rocketmq-stop'].map(pythonScript),
-      ...[...USER_MODULES, ...RETENTION_MODULES, 'rocketmq_retention_record'].map(pythonModule),
-      ...['rocketmq-settings', 'rocketmq-kept'].map(pythonScript),
-    ],
     operations: {
       check,
       upgrade: check,
-      reload: [SETTINGS, 'reload'],
-      remember: [KEPT, 'remember'],
-      lostByRestart: [KEPT, 'lost-by-restart'],
+      reload: [NODE, 'reload'],
+      remember: [NODE, 'remember'],
+      lostByRestart: [NODE, 'lost-by-restart'],
     },
   };
-}
-
-/** Lists the scripts with which a name server asks all brokers about their disks and unread messages. */
-export function listClusterChecks(): readonly ScriptSpec[] {
-  return ['rocketmq-expiry', 'rocketmq-space'].map(pythonScript);
 }
 
 /**
@@ -97,7 +63,7 @@ export function checkSpace(
   layout: { readonly brokerMiB?: number; readonly groups?: object; readonly hasOneMachine: boolean },
 ): Command {
   const defaults = { ...(!isRetentionGiven && { hours: retentionHours }), ...layout };
-  return [`${SCRIPTS_DIRECTORY}/rocketmq-space`, JSON.stringify(defaults)];
+  return [NODE, 'check-space', JSON.stringify(defaults)];
 }
 
 /** Tells a broker that its retention is set explicitly, and may therefore be shortened. */

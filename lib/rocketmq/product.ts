@@ -1,12 +1,12 @@
 import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { Product } from '../core/model/product/product';
-import { bashProgram, pythonProgram, pythonProgramWith } from '../core/node/program';
-import { pythonModule } from '../core/node/python-module';
-import { pythonScript } from '../core/node/script';
 import { assertUserName } from './declarations/names';
 import { OPTIONS } from './options.generated';
 import { ROCKETMQ_PORTS } from './ports';
 import { RocketMqVersion } from './version';
+
+/** The entry point of the scripts. */
+export const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 
 export const ROCKETMQ: Product<RocketMqVersion> = {
   kind: 'rocketmq',
@@ -22,15 +22,15 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
     { name: 'remoting', port: ROCKETMQ_PORTS.remotingProxy, reach: 'first', advertised: true },
   ],
   commands: (clients) => ({
-    tools: { mqadmin: pythonProgram('rocketmq-mqadmin') },
-    drill: pythonProgram('rocketmq-drill'),
-    takesWrites: pythonProgram('rocketmq-writes', 'check'),
-    warnings: [`${SCRIPTS_DIRECTORY}/rocketmq-expiry`, 'warnings'],
-    backlogs: pythonProgramWith(
-      ['rocketmq_remoting'],
-      'rocketmq-backlogs',
+    tools: { mqadmin: [NODE, 'cli'] },
+    drill: [NODE, 'drill'],
+    takesWrites: [NODE, 'takes-writes'],
+    warnings: [NODE, 'warnings'],
+    backlogs: [
+      NODE,
+      'backlogs',
       String(clients?.find(({ name }) => name === 'remoting')?.port ?? ROCKETMQ_PORTS.remotingProxy),
-    ),
+    ],
     remedies: {
       'disk-full': [
         {
@@ -53,7 +53,7 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
       ],
     },
     recover: {
-      command: bashProgram('rocketmq-recovery'),
+      command: [NODE, 'recovery'],
       survivorLimit:
         'RocketMQ promotes no slave without a majority of its controllers, and never replaces a fixed master. ' +
         'Bring back or replace the other machines, and deploy.',
@@ -65,10 +65,6 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
       'Offsets are replaced, and so are users and ACLs that the code does not declare. ' +
       'Missing topics and groups are added. Messages are not restored.',
     program: [`${SCRIPTS_DIRECTORY}/rocketmq-backup`],
-    scripts: [
-      pythonScript('rocketmq-backup'),
-      ...['restore_report', 'rocketmq_backup_plan'].map(pythonModule),
-    ],
     restoresOn: 'live',
     trial: {
       classes: { cluster: 'RocketMqCluster', version: 'RocketMqVersion' },

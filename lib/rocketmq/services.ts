@@ -7,37 +7,31 @@ import {
   FileSpec,
   PortSpec,
   SCRIPTS_DIRECTORY,
-  ScriptSpec,
   ServiceOperations,
   ServiceSecret,
   ServiceSpec,
 } from '../core/model/hosts/service';
 import { omitUndefined } from '../core/model/options/options';
 import { ISecret } from '../core/model/secrets/secret';
+import { listScripts } from '../core/node/archive';
 import { javaFailures } from '../core/node/java-failure';
-import { pythonProgram } from '../core/node/program';
-import { pythonModule } from '../core/node/python-module';
-import { nodeScript, pythonScript } from '../core/node/script';
 import { INNER_PASSWORD, INNER_PASSWORD_FORM } from './config/broker-conf';
 import { JSON_LOGBACK_XML, LOGBACK_PATH } from './config/logback-xml';
-import { ROCKETMQ } from './product';
+import { NODE, ROCKETMQ } from './product';
 import { RocketMqVersion } from './version';
 
 /** Where each server has its data. */
 export const DATA_DIRECTORY = '/var/lib/rocketmq';
-/** The program that applies the declarations to the brokers. */
-const APPLY_DECLARATIONS_SCRIPT = `${SCRIPTS_DIRECTORY}/rocketmq-joined`;
 /** The commands that act on a whole cluster. */
 export const GROUP_COMMANDS = {
   commandService: 'name-server',
   // A leaving group waits for its consumers, and fails by itself once they stall.
   limitSeconds: { joined: 1200, leave: 86_400 },
-  joinedCommand: [APPLY_DECLARATIONS_SCRIPT],
-  degradedCommand: [APPLY_DECLARATIONS_SCRIPT, 'degraded'],
-  driftCommand: [APPLY_DECLARATIONS_SCRIPT, 'drift'],
+  joinedCommand: [NODE, 'joined'],
+  degradedCommand: [NODE, 'degraded'],
+  driftCommand: [NODE, 'drift'],
   leaveOnCancel: 'terminate',
 } as const;
-const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 /** Where the entry point puts a copy of the configuration. */
 const CONFIGURATION = '/run/rocketmq';
 /**
@@ -47,13 +41,11 @@ const CONFIGURATION = '/run/rocketmq';
 const SHARES = { heap: 0.45, direct: 0.3 } as const;
 
 /**
- * Returns the command that prepares the cluster for losing hosts or brokers. It may meet the script of an
- * earlier release, which would take a further argument for a host.
+ * Returns the command that prepares the cluster for losing hosts or brokers.
  * @param brokers the declared addresses, by group and host
  */
 export function leaveCommand(brokers: object, minInSyncReplicas: number): Command {
-  const script = `${SCRIPTS_DIRECTORY}/rocketmq-leave`;
-  return ['env', `MIN_IN_SYNC=${minInSyncReplicas}`, script, `--declared=${JSON.stringify(brokers)}`];
+  return ['env', `MIN_IN_SYNC=${minInSyncReplicas}`, NODE, 'leave', `--declared=${JSON.stringify(brokers)}`];
 }
 
 /** The build leaves the patch files in the image. Without them, RocketMQ loses and skips messages. */
@@ -112,7 +104,6 @@ export interface RocketMqService {
   /** Secrets in addition to the inter-node password. @default none */
   readonly secrets?: readonly ServiceSecret[];
   /** Scripts in addition to the common ones. @default none */
-  readonly scripts?: readonly ScriptSpec[];
   /** Operations in addition to the common ones. @default none */
   readonly operations?: Pick<
     ServiceOperations,
@@ -151,24 +142,17 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
     stopTimeoutSeconds: 60,
     reservedMemoryMiB: memoryMiB,
     files: logFormat === 'json' ? [...files, readableFile(LOGBACK_PATH, JSON_LOGBACK_XML, 'restart')] : files,
-    scripts: [
-      ...['install-files', 'run-server', 'rocketmq-entrypoint', 'rocketmq-health'].map(nodeScript),
-      ...['rocketmq-node', 'rocketmq-prepare'].map(pythonScript),
-      pythonModule('rocketmq_remoting'),
-      pythonModule('server_progress'),
-      ...(server.scripts ?? []),
-    ],
+    scripts: listScripts('rocketmq'),
     secrets: [
       { name: INNER_PASSWORD, secret: server.innerPassword, form: INNER_PASSWORD_FORM },
       ...(server.secrets ?? []),
     ],
     ports,
     operations: {
+      status: [NODE, 'status'],
       ready: [NODE, 'ready'],
       describe: [NODE, 'describe'],
-      ...(role === 'proxy'
-        ? {}
-        : { mayStop: [NODE, 'may-stop'], progress: pythonProgram('rocketmq-progress') }),
+      ...(role === 'proxy' ? {} : { mayStop: [NODE, 'may-stop'], progress: [NODE, 'progress'] }),
       ...(role === 'broker' ? { beforeStop: [NODE, 'hand-over'], leads: [NODE, 'leads'] } : {}),
       ...server.operations,
       limitSeconds: { beforeStop: 600 },

@@ -1,14 +1,14 @@
 import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { Product } from '../core/model/product/product';
 import { userNameCheck } from '../core/model/secrets/login';
-import { bashProgram } from '../core/node/program';
-import { nodeScript } from '../core/node/script';
 import { OPTIONS } from './options.generated';
 import { VALKEY_PORTS } from './ports';
 import { VALKEY_REMEDIES } from './remedies';
 import { INNER_USER, METRICS_USER, PROBE_USER } from './user';
 import { ValkeyVersion } from './version';
 
+/** The entry point of the scripts. */
+export const NODE = `${SCRIPTS_DIRECTORY}/valkey-node`;
 const { server, sentinel } = VALKEY_PORTS;
 
 export const VALKEY: Product<ValkeyVersion> = {
@@ -21,23 +21,22 @@ export const VALKEY: Product<ValkeyVersion> = {
   endpoint: { port: sentinel.plain, tlsPort: sentinel.tls },
   clients: [{ name: 'primary', port: server.plain, tlsPort: server.tls, reach: 'leader' }],
   commands: () => ({
-    tools: { 'valkey-cli': bashProgram('valkey-drill', 'cli') },
-    drill: bashProgram('valkey-drill'),
-    takesWrites: bashProgram('valkey-takes-writes'),
+    tools: { 'valkey-cli': [NODE, 'cli'] },
+    drill: [NODE, 'drill'],
+    takesWrites: [NODE, 'takes-writes'],
     remedies: VALKEY_REMEDIES,
     recover: {
-      command: bashProgram('valkey-recovery'),
+      command: [NODE, 'recovery'],
       survivorLimit:
         'Valkey takes no writes without a majority of its hosts: returning sentinels could overwrite them. ' +
         'Bring back or replace the other machines, and deploy.',
     },
-    warnings: [`${SCRIPTS_DIRECTORY}/valkey-warnings`],
+    warnings: [NODE, 'warnings'],
   }),
   backup: () => ({
     file: 'dump.rdb',
     overwrites: 'All servers stop, and all their keys are replaced.',
     program: [`${SCRIPTS_DIRECTORY}/valkey-backup`],
-    scripts: [nodeScript('valkey-backup')],
     restoresOn: 'first',
     trial: { classes: { cluster: 'ValkeyReplication', version: 'ValkeyVersion' }, props: {} },
   }),

@@ -25,9 +25,9 @@ import { valkeyMetrics } from './metrics';
 import { OPTIONS } from './options.generated';
 import { interNodePortOf, VALKEY_PORTS } from './ports';
 import { assertProbeHolds, primaryCheck, PROBE_RULES } from './probe';
-import { VALKEY } from './product';
+import { NODE, VALKEY } from './product';
 import { ValkeyReplicationProps } from './replication-props';
-import { APPLY_DECLARATIONS_SCRIPT, NODE, ValkeyGroup, valkeyService } from './services';
+import { ValkeyGroup, valkeyService } from './services';
 import { minReplicasOf, ReplicationSettings, settingsOf } from './settings';
 import {
   Account,
@@ -235,9 +235,9 @@ export class ValkeyReplication
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
       commandService: 'server',
       checkCommand: [NODE, 'fits', primaryName],
-      joinedCommand: [APPLY_DECLARATIONS_SCRIPT, 'joined'],
-      driftCommand: [APPLY_DECLARATIONS_SCRIPT, 'drift'],
-      repairCommand: [APPLY_DECLARATIONS_SCRIPT, 'repair'],
+      joinedCommand: [NODE, 'joined'],
+      driftCommand: [NODE, 'drift'],
+      repairCommand: [NODE, 'repair'],
       joinsEachHost: true,
       leaveCommand: [NODE, 'leave'],
     };

@@ -2,13 +2,12 @@ import { describeProgram } from '../core/model/hosts/components';
 import { HostAlias } from '../core/model/hosts/host';
 import { programs, serverOf } from '../core/model/hosts/image-needs';
 import { privateFile, readableFile, serverService } from '../core/model/hosts/server-service';
-import { ChangeEffect, Command, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { ChangeEffect, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
 import { shownBySetting } from '../core/model/hosts/shown-parts';
 import { tcpPort } from '../core/model/network/ports';
 import { SecretForm } from '../core/model/secrets/secret-form';
 import { ResolvedTls } from '../core/model/tls/tls';
-import { bashProgram } from '../core/node/program';
-import { nodeScript } from '../core/node/script';
+import { listScripts } from '../core/node/archive';
 import {
   clientCertificate,
   interNodeCertificate,
@@ -20,21 +19,10 @@ import { renderLimits } from './config/limits';
 import { failoverTimeoutOf } from './config/sentinel-conf';
 import { renderUsersAcl } from './config/users-acl';
 import { interNodePortOf, VALKEY_PORTS, ValkeyRole } from './ports';
-import { VALKEY } from './product';
+import { NODE, VALKEY } from './product';
 import { ReplicationSettings } from './settings';
 import { Account } from './user';
 
-/** The program that answers a roll-out. */
-export const NODE = `${SCRIPTS_DIRECTORY}/valkey-node`;
-/** The program that makes a running server follow its files. */
-export const APPLY_DECLARATIONS_SCRIPT = `${SCRIPTS_DIRECTORY}/valkey-declared`;
-/** Prints nothing until a roll-out has delivered the script. */
-const REPORT_DISCARDED: Command = [
-  'sh',
-  '-c',
-  '[ ! -x "$0" ] || "$0" metrics',
-  `${SCRIPTS_DIRECTORY}/valkey-discarded`,
-];
 const SENTINEL_MIB = 32;
 /** A sentinel rewrites the password into its file without quotes. */
 const INNER_PASSWORD_FORM: SecretForm = {
@@ -94,22 +82,7 @@ export function valkeyService(
       scriptsFile('members', members),
     ],
     restartCauseFiles: [confPath],
-    scripts: [
-      nodeScript('install-files'),
-      ...[
-        'valkey-entrypoint',
-        'valkey-node',
-        'valkey-declared',
-        'valkey-kept',
-        'valkey-sync',
-        'valkey-rules',
-        'valkey-acl',
-        'valkey-common',
-        'valkey-users',
-        'valkey-access',
-        'valkey-members',
-      ].map(nodeScript),
-    ],
+    scripts: listScripts('valkey'),
     secrets: [
       { name: INNER_PASSWORD, secret: innerPassword, form: INNER_PASSWORD_FORM, onChange: 'full-stop' },
       ...accounts.map(({ secret }) => secret),
@@ -122,11 +95,12 @@ export function valkeyService(
       tcpPort(isServer ? 'replication' : 'votes', interNodePortOf(role, tls), 'group'),
     ],
     operations: {
+      status: [NODE, 'status'],
       ready: [NODE, 'ready'],
       mayStop: [NODE, 'may-stop'],
-      remember: [APPLY_DECLARATIONS_SCRIPT, 'remember'],
-      restartCause: [APPLY_DECLARATIONS_SCRIPT, 'restart-cause'],
-      reload: [APPLY_DECLARATIONS_SCRIPT, 'reload'],
+      remember: [NODE, 'remember'],
+      restartCause: [NODE, 'restart-cause'],
+      reload: [NODE, 'reload'],
       describe: [NODE, 'describe'],
       failures: [
         { pattern: String.raw`^>>> (?<reason>'.*'\n.*)$`, keyword: 'FATAL CONFIG', fatal: false },
@@ -169,18 +143,12 @@ function withHandOver(server: ServiceSpec, group: ValkeyGroup): ServiceSpec {
       scriptsFile('limits', renderLimits(settings)),
       aclFile('sentinel-users.acl', 'sentinel', accountsOn(group, 'sentinel'), 'none'),
     ],
-    scripts: [
-      ...server.scripts,
-      ...['valkey-disk', 'valkey-role', 'valkey-trial', 'valkey-hand-over', 'run-server'].map(nodeScript),
-      ...['valkey-fits', 'valkey-aof', 'valkey-watchdog', 'valkey-fate', 'valkey-offsets'].map(nodeScript),
-      ...['valkey-discarded', 'valkey-warnings'].map(nodeScript),
-    ],
-    reports: [{ command: REPORT_DISCARDED, everySeconds: 10 }],
+    reports: [{ command: [`${SCRIPTS_DIRECTORY}/valkey-discarded`, 'metrics'], everySeconds: 10 }],
     operations: {
       ...server.operations,
-      check: [`${SCRIPTS_DIRECTORY}/valkey-trial`],
+      check: [NODE, 'check'],
       lostByRestart: [NODE, 'lost-by-restart'],
-      progress: bashProgram('valkey-progress'),
+      progress: [NODE, 'progress'],
       leads: [NODE, 'leads'],
       beforeStop: [NODE, 'before-stop'],
     },

@@ -2,7 +2,6 @@ import { Construct } from 'constructs';
 import { Port } from '../core/connections/port';
 import { IListenerTarget } from '../core/listener-target';
 import { GroupSpec, HostAlias } from '../core/model/hosts/host';
-import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { NodePorts } from '../core/model/network/ports';
 import { checkedProps, omitUndefined } from '../core/model/options/options';
 import { Problems } from '../core/model/options/problem-collector';
@@ -19,8 +18,8 @@ import { zooKeeperPanels } from './metrics/panels';
 import { endpointOf, renderProviderLines, withProvider } from './metrics/provider';
 import { OPTIONS } from './options.generated';
 import { ZOOKEEPER_PORTS } from './ports';
-import { ZOOKEEPER } from './product';
-import { CHECK, memberService } from './service';
+import { NODE, ZOOKEEPER } from './product';
+import { memberService } from './service';
 import { settingsOf, ZooKeeperSettings } from './settings';
 import { warningsOf } from './warnings';
 import { userHandle, ZooKeeperUser, ZooKeeperUserOptions } from './user';
@@ -132,7 +131,6 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
 
   /** Describes the hosts and their servers. */
   protected groupSpec(): GroupSpec {
-    const command = `${SCRIPTS_DIRECTORY}/zookeeper-node`;
     const servers = {
       settings: this.#settings,
       users: this.logins,
@@ -148,11 +146,11 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
         return { ...host, aliases: [], services: [this.hasWatcher ? withProvider(member) : member] };
       }),
       readyTimeoutSeconds: this.#settings.readyTimeoutSeconds,
-      checkCommand: [CHECK, 'omissions'],
-      joinedCommand: [command, 'joined'],
-      degradedCommand: [command, 'degraded'],
-      driftCommand: [command, 'drift'],
-      leaveCommand: [command, 'leave'],
+      checkCommand: [NODE, 'check-omissions'],
+      joinedCommand: [NODE, 'joined'],
+      degradedCommand: [NODE, 'degraded'],
+      driftCommand: [NODE, 'drift'],
+      leaveCommand: [NODE, 'leave'],
     };
   }
 }

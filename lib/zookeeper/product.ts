@@ -1,13 +1,13 @@
 import { SCRIPTS_DIRECTORY } from '../core/model/hosts/service';
 import { Product } from '../core/model/product/product';
 import { userNameCheck } from '../core/model/secrets/login';
-import { pythonProgram } from '../core/node/program';
-import { pythonModule } from '../core/node/python-module';
-import { pythonScript } from '../core/node/script';
 import { OPTIONS } from './options.generated';
 import { ZOOKEEPER_PORTS } from './ports';
 import { INNER_USER } from './user';
 import { ZooKeeperVersion } from './version';
+
+/** The entry point of the scripts. */
+export const NODE = `${SCRIPTS_DIRECTORY}/zookeeper-node`;
 
 // The official image does not fit: the node scripts need the Python and the paths of `images/zookeeper`.
 export const ZOOKEEPER: Product<ZooKeeperVersion> = {
@@ -19,15 +19,15 @@ export const ZOOKEEPER: Product<ZooKeeperVersion> = {
   endpoint: { port: ZOOKEEPER_PORTS.clients },
   clients: [{ name: 'zookeeper', port: ZOOKEEPER_PORTS.clients, reach: 'any' }],
   commands: () => ({
-    tools: { zkCli: [`${SCRIPTS_DIRECTORY}/zookeeper-node`, 'client'] },
+    tools: { zkCli: [NODE, 'client'] },
     recover: {
-      command: pythonProgram('zookeeper-recovery'),
+      command: [NODE, 'recovery'],
       survivorLimit:
         'ZooKeeper serves no clients without a majority of its hosts. ' +
         'Bring back or replace the other machines, and deploy.',
     },
-    drill: pythonProgram('zookeeper-drill'),
-    takesWrites: pythonProgram('zookeeper-takes-writes', INNER_USER),
+    drill: [NODE, 'drill'],
+    takesWrites: [NODE, 'takes-writes', INNER_USER],
     // The server logs each login, and `RequestsStalled` already compares proposals with commits.
     monitorsWrites: false,
   }),
@@ -35,7 +35,6 @@ export const ZOOKEEPER: Product<ZooKeeperVersion> = {
     file: 'data.tar',
     overwrites: 'All members stop, and all their znodes are replaced. All sessions expire.',
     program: [`${SCRIPTS_DIRECTORY}/zookeeper-backup`],
-    scripts: [pythonScript('zookeeper-backup'), pythonModule('zookeeper_backup_files')],
     restoresOn: 'all',
     trial: { classes: { cluster: 'ZooKeeperEnsemble', version: 'ZooKeeperVersion' }, props: {} },
   }),

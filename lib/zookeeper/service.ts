@@ -1,16 +1,14 @@
 import { describeJavaProduct } from '../core/model/hosts/components';
 import { javaServer, programs } from '../core/model/hosts/image-needs';
 import { privateFile, readableFile, serverService } from '../core/model/hosts/server-service';
-import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/hosts/service';
+import { ServiceSpec } from '../core/model/hosts/service';
 import { shownBySetting } from '../core/model/hosts/shown-parts';
 import { clientPort, tcpPort } from '../core/model/network/ports';
 import { Login } from '../core/model/secrets/login';
 import { SecretForm } from '../core/model/secrets/secret-form';
 import { ResolvedTls } from '../core/model/tls/tls';
+import { listScripts } from '../core/node/archive';
 import { javaFailures } from '../core/node/java-failure';
-import { pythonProgram } from '../core/node/program';
-import { pythonModule } from '../core/node/python-module';
-import { nodeScript, pythonScript } from '../core/node/script';
 import {
   clientCertificate,
   interNodeCertificate,
@@ -22,12 +20,9 @@ import { INNER_PASSWORD, passwordNameOf, renderJaasConf } from './config/jaas-co
 import { renderLogbackXml } from './config/logback-xml';
 import { plainPortOf } from './config/zoo-cfg';
 import { ZOOKEEPER_PORTS } from './ports';
-import { ZOOKEEPER } from './product';
+import { NODE, ZOOKEEPER } from './product';
 import { ZooKeeperSettings } from './settings';
 
-const NODE = `${SCRIPTS_DIRECTORY}/zookeeper-node`;
-/** The program that checks a deploy against a running member. */
-export const CHECK = `${SCRIPTS_DIRECTORY}/zookeeper-check`;
 /** A password is a quoted string in a JAAS file, in which Java expands backslashes and `${…}`. */
 const PASSWORD_FORM: SecretForm = {
   pattern: String.raw`[!#%-\x5b\x5d-~]+`,
@@ -75,13 +70,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
       readableFile('/etc/zookeeper/logback.xml', renderLogbackXml(logFormat), 'restart'),
       readableFile('/etc/zookeeper/ensemble.json', servers.ensembleJson, 'none'),
     ],
-    scripts: [
-      ...['install-files', 'zookeeper-entrypoint'].map(nodeScript),
-      ...['zookeeper-prepare', 'zookeeper-node', 'zookeeper-check'].map(pythonScript),
-      ...['node_command', 'zookeeper_ensemble', 'zookeeper_disk', 'zookeeper_start_rules'].map(pythonModule),
-      pythonModule('drift_lines'),
-      pythonModule('server_progress'),
-    ],
+    scripts: listScripts('zookeeper'),
     secrets: [
       { name: INNER_PASSWORD, secret: innerPassword, form: PASSWORD_FORM, onChange: 'full-stop' },
       ...servers.users.map((user) => ({
@@ -98,11 +87,12 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
     ],
     ...(port === ZOOKEEPER_PORTS.clients ? {} : { localPorts: [port] }),
     operations: {
+      status: [NODE, 'status'],
       ready: [NODE, 'ready'],
-      progress: pythonProgram('zookeeper-progress'),
+      progress: [NODE, 'progress'],
       mayStop: [NODE, 'may-stop'],
       leads: [NODE, 'leads'],
-      check: [CHECK, 'files'],
+      check: [NODE, 'check'],
       describe: [NODE, 'describe'],
       failures: javaFailures(logFormat),
     },
@@ -112,7 +102,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
 /** Gives a member its certificates. It reads the one for clients anew for each connection. */
 function withZooKeeperCertificates(member: ServiceSpec, address: string, tls: ResolvedTls): ServiceSpec {
   const path = '/etc/zookeeper/tls.pem';
-  const reload = [`${SCRIPTS_DIRECTORY}/java-pair`, path, '/run/zookeeper/tls.pem', ZOOKEEPER.kind];
+  const reload = [NODE, 'reload', path, '/run/zookeeper/tls.pem', ZOOKEEPER.kind];
   const { clients, election } = ZOOKEEPER_PORTS;
   const certificates: ServedCertificate[] = [
     { ...clientCertificate(tls, [address]), path, onChange: 'reload', traits: ['java'], ports: [clients] },
@@ -123,10 +113,5 @@ function withZooKeeperCertificates(member: ServiceSpec, address: string, tls: Re
       interNodeCertificate(tls.betweenNodes, { ...served, onChange: 'restart', traits: ['java'] }),
     );
   }
-  const scripts = [...member.scripts, nodeScript('java-pair')];
-  return withCertificates(
-    { ...member, scripts, operations: { ...member.operations, reload } },
-    address,
-    certificates,
-  );
+  return withCertificates({ ...member, operations: { ...member.operations, reload } }, address, certificates);
 }

@@ -105,10 +105,10 @@ describe('a cluster with a RAM node', () => {
     const ready = ['exec', DISC, 'bash', '-c'];
     const file = '/etc/brokers/cluster';
     await must('docker', ...ready, `sed -i.bak 's/^mnesia .*/mnesia/' ${file}`);
-    await expect(must('docker', ...ready, '/opt/brokers/bin/rabbitmq-ready')).rejects.toThrow(
+    await expect(must('docker', ...ready, '/opt/brokers/bin/rabbitmq-node', 'ready')).rejects.toThrow(
       `${RAM} is a ram node, declared is disc: change_cluster_node_type changes it`,
     );
-    await must('docker', ...ready, `mv ${file}.bak ${file} && /opt/brokers/bin/rabbitmq-ready`);
+    await must('docker', ...ready, `mv ${file}.bak ${file} && /opt/brokers/bin/rabbitmq-node ready`);
   });
 });
 

@@ -35,7 +35,7 @@ describe('a broker that an earlier release has started with 1,024 open files', (
       await prlimit('--nofile=3:');
       await sleep(5000);
       await prlimit('--nofile=1024:');
-      const { output } = await run('docker', ['exec', BROKER, '/opt/brokers/bin/rabbitmq-ready']);
+      const { output } = await run('docker', ['exec', BROKER, '/opt/brokers/bin/rabbitmq-node', 'ready']);
       return output === '' ? undefined : output;
     });
     expect(reason).toContain('has lost its memory monitor, as after running out of open files: restart it');

@@ -68,7 +68,7 @@ it('a deploy that loses its network after a drain is finished by the next one', 
     const before = executions.length;
     const failing = prod.failingDeploy(inCluster({ heartbeatSeconds: 61 }));
     await eventually('a broker is drained', 300, () =>
-      Promise.resolve(executions.slice(before).find(({ name }) => name.includes('rabbitmq-drain'))),
+      Promise.resolve(executions.slice(before).find(({ name }) => name.includes('rabbitmq-node drain'))),
     );
     faults.add({ kind: 'lost-answer', times: Infinity });
     expect(await failing).toMatch(/ECONNRESET|socket hang up/);

@@ -60,7 +60,7 @@ describe("the README's stack on a current Docker, which a context names", () => 
 
   it('handles 3,000 connections on one broker, which still watches its memory afterwards', async () => {
     expect(await clients(BROKER.address, CONNECTIONS)).toBe(`${CONNECTIONS} served\n`);
-    expect(await engine.docker('exec', BROKER.name, '/opt/brokers/bin/rabbitmq-ready')).toBe('');
+    expect(await engine.docker('exec', BROKER.name, '/opt/brokers/bin/rabbitmq-node', 'ready')).toBe('');
   });
 
   it('is healthy again after a restart of the engine, without a deploy', async () => {

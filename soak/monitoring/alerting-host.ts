@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { SCRIPTS_DIRECTORY, SECRETS_DIRECTORY, ServiceSpec } from '../../lib/core/model/hosts/service';
 import { ISecret } from '../../lib/core/model/secrets/secret';
+import { packScripts } from '../../lib/core/node/archive';
 import { deliveredFiles } from '../../lib/core/node/bundle';
 import { ImageBuilder } from '../../lib/images/image-builder';
 import { buildSpecFor, RECIPES_FOLDER } from '../../lib/images/recipes';
@@ -153,7 +154,9 @@ export class AlertingHost {
     const host = { name: this.name, address: '127.0.0.1', aliases: [], services: [service] };
     const files = [
       ...deliveredFiles(host, service).map(({ deliveredTo, text }) => [deliveredTo, text] as const),
-      ...service.scripts.map(({ name, text }) => [`${SCRIPTS_DIRECTORY}/${name}`, text] as const),
+      ...packScripts(service.scripts).map(
+        ({ name, text }) => [`${SCRIPTS_DIRECTORY}/${name}`, text] as const,
+      ),
       ...service.secrets.map(
         ({ name, secret }) =>
           [`${SECRETS_DIRECTORY}/${name}`, this.values.get(secret) ?? 'generated'] as const,

@@ -39,7 +39,7 @@ export class Case extends Deployment<CaseSettings> {
 
   /** Resolves to the reason that `status` prints for an unhealthy host, or to `serves` for a healthy one. */
   public async state(number = 1): Promise<string> {
-    const ready = ['exec', this.host(number), '/opt/brokers/bin/rabbitmq-ready', '--explain'];
+    const ready = ['exec', this.host(number), '/opt/brokers/bin/rabbitmq-node', 'ready', '--explain'];
     const { code, output } = await run('docker', ready);
     return code === 0 ? 'serves' : output.replace(/^cause: .*\n/, '').trim();
   }

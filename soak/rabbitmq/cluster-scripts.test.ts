@@ -129,10 +129,10 @@ it('a later series replaces one node at a time, while the others stay healthy', 
 });
 
 it('a node in maintenance may stop while the others have a majority, and only then', async () => {
-  expect(await script(THIRD, 'rabbitmq-drain')).toMatchObject({ code: 0, output: '' });
-  expect(await script(THIRD, 'rabbitmq-may-stop')).toMatchObject({ code: 0, output: '' });
+  expect(await script(THIRD, 'rabbitmq-node', 'drain')).toMatchObject({ code: 0, output: '' });
+  expect(await script(THIRD, 'rabbitmq-node', 'may-stop')).toMatchObject({ code: 0, output: '' });
   await ctl(SECOND, 'stop_app');
-  const { code, output } = await script(THIRD, 'rabbitmq-may-stop');
+  const { code, output } = await script(THIRD, 'rabbitmq-node', 'may-stop');
   expect({ code, output }).toEqual({
     code: 75,
     output: expect.stringMatching(/ would lose its majority: a member on another node is not up/) as string,
@@ -155,7 +155,8 @@ it('three nodes take a queue more while five are declared, two of which never ca
     `trap 'cp "$saved/cluster" /etc/brokers; cp "$saved/definitions.json" /etc/rabbitmq' EXIT`,
     `printf 'rabbit@${NAME}-%s\\n' 4 5 >>/etc/brokers/cluster`,
     'echo "$0" >/etc/rabbitmq/definitions.json',
-    `${BIN}/rabbitmq-reload`,
+    `${BIN}/rabbitmq-node`,
+    'reload',
   ];
   const text = await must('docker', 'exec', FIRST, 'cat', '/etc/rabbitmq/definitions.json');
   const declared = JSON.parse(text) as { queues: object[] };

@@ -54,7 +54,7 @@ describe('the check of an upgrade', () => {
       /^enable its stable feature flags first, by rabbitmqctl enable_feature_flag: .*\bstream_queue\b/,
     );
     // A deploy runs this script as its last step.
-    const joined = await broker.exec(`${BIN}/rabbitmq-joined`);
+    const joined = await broker.exec(`${BIN}/rabbitmq-node`, 'joined');
     expect(joined).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/^feature flags enabled.*\bstream_queue\b/) as string,

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { RABBITMQ } from '../../lib/rabbitmq/product';
 import { run } from '../../scripts/command';
 import { UpstreamSettings } from '../../test/e2e/apps/upstream';
 import { containers, restartsDuring } from '../../test/e2e/support/containers';
@@ -62,13 +61,8 @@ async function runInBroker(script: string, input = ''): Promise<string> {
   return stdout;
 }
 
-/**
- * Takes a backup, and expects that no backup so far differs from the cluster. Installs the scripts itself,
- * because a `Backup` would need another image build.
- */
+/** Takes a backup, and expects that no backup so far differs from the cluster. */
 async function expectEmptyPreviews(): Promise<void> {
-  for (const { name, text } of RABBITMQ.backup().scripts)
-    await runInBroker(`cat >${name}; chmod 755 ${name}`, text);
   backups.push(await runInBroker('./rabbitmq-backup take'));
   for (const backup of backups) {
     const preview = await runInBroker('file=$(mktemp); cat >$file; ./rabbitmq-backup preview $file', backup);

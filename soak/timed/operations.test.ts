@@ -85,7 +85,7 @@ it('neither what the cloud keeps of all that nor what was printed has a secret',
   expect(cookie).toMatch(/^[0-9a-f]{64}$/);
   const records = prod.provider.executions.map(({ content, output }) => `${content}\n${output}`).join('\n');
   const { transcript } = prod.environments;
-  expect(records).toContain('rabbitmq-ready');
+  expect(records).toContain('rabbitmq-node ready');
   expect(transcript).toContain('Apply complete!');
   for (const secret of [cookie, prod.outputs.administrator_password]) {
     expect(records).not.toContain(secret);

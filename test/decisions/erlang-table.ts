@@ -1,7 +1,8 @@
 /** Runs RabbitMQ's Erlang modules against fake_broker.erl. All rows share one container, which has no broker. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { erlangScript } from '../../lib/rabbitmq/service/node-scripts';
+import { sourceOf } from '../../lib/core/node/script';
+import { readErlang } from '../../lib/rabbitmq/service/node-scripts';
 import { run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { Outcome, Row } from './row';
@@ -127,7 +128,7 @@ export async function runErlang(
 
 /** Wraps `rabbitmq_dismiss`, which is an expression, in a module that prints its value. */
 function readModule(name: string): string {
-  if (name !== 'rabbitmq_dismiss') return erlangScript(name).text;
+  if (name !== 'rabbitmq_dismiss') return readErlang(name, sourceOf(`${name}.erl`)).text;
   return `-module(${name}). -export([dismiss/2]).
-dismiss([Node], _) -> io:format("~p", [${erlangScript(name, 'script').text}(list_to_atom(Node))]).`;
+dismiss([Node], _) -> io:format("~p", [${readErlang(name, sourceOf(`${name}.script`)).text}(list_to_atom(Node))]).`;
 }

@@ -7,7 +7,7 @@ from fake_kafka import FakeKafka
 from fake_node import Ends, Outcome
 from node_code import ROOT
 
-COVERS = {"kafka-node": "check"}
+COVERS = {"kafka-server": "check"}
 REJECTION = 'Exception in thread "main" org.apache.kafka.common.config.ConfigException: bad value'
 
 
@@ -23,7 +23,7 @@ def check(code: int, errors: str = "", passed: bytes | None = None) -> Callable[
     files = {path: "a=1", f"/run/staged{ROOT}{path}": "a=2"}
     if passed is not None:
         files["/run/brokers/check-passed"] = hashlib.sha256(passed).hexdigest()
-    return lambda: WithTool(files=files).run(f"kafka-node check {ROOT}/run/staged")
+    return lambda: WithTool(files=files).run(f"kafka-server check {ROOT}/run/staged")
 
 
 CASES: list[Case] = [

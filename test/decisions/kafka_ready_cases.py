@@ -6,7 +6,7 @@ from decision_table import Case
 from fake_kafka import FakeKafka
 from fake_node import Ends, Json, Outcome, create_error
 
-COVERS = {"kafka-node": "ready assert_takes_writes assert_serves"}
+COVERS = {"kafka-server": "ready assert_takes_writes assert_serves"}
 FULL = {
     "/run/kafka/full": "",
     "/var/lib/kafka/data/orders-0/00000000000000000000.log": bytes(1 << 20),
@@ -27,7 +27,7 @@ class RunningServer(FakeKafka):
 
 
 def ready(options: str = "", **state: Any) -> Callable[[], Outcome]:
-    return lambda: RunningServer(**state).run(f"kafka-node ready {options}")
+    return lambda: RunningServer(**state).run(f"kafka-server ready {options}")
 
 
 CASES: list[Case] = [

@@ -7,7 +7,7 @@ from fake_kafka import WAITING, FakeKafka
 from fake_node import Ends, Outcome
 
 COVERS = {
-    "kafka-node": "may_stop assert_majority_without assert_in_sync_without assert_replicated",
+    "kafka-server": "may_stop assert_majority_without assert_in_sync_without assert_replicated",
     "kafka_cluster": "caught_up remove_old_voters",
     "node_command": "is_only_asked",
 }
@@ -34,7 +34,7 @@ class LosingReplica(FakeKafka):
 
 
 def may_stop(**state: Any) -> Callable[[], Outcome]:
-    return lambda: LosingReplica(**state).run("kafka-node may-stop")
+    return lambda: LosingReplica(**state).run("kafka-server may-stop")
 
 
 CASES: list[Case] = [

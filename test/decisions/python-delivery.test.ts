@@ -3,7 +3,8 @@ import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import * as brokers from '../../lib';
 import { GroupSpec } from '../../lib/core/model/hosts/host';
-import { ServiceSpec } from '../../lib/core/model/hosts/service';
+import { commandsOf, ServiceSpec } from '../../lib/core/model/hosts/service';
+import { packScripts } from '../../lib/core/node/archive';
 
 const LIBRARY_FILES = new Set(
   readdirSync(join(__dirname, '../../lib'), { recursive: true, encoding: 'utf8' }).map((path) =>
@@ -30,7 +31,7 @@ function listServices(groups: readonly GroupSpec[]): ServiceSpec[] {
 
 /** Lists the library's modules that the scripts of a service import. */
 function listImports({ scripts }: ServiceSpec): string[] {
-  return scripts
+  return packScripts(scripts)
     .flatMap(({ text }) => text.match(/(?<=^(?:from|import) )\w+/gm) ?? [])
     .map((name) => `${name}.py`)
     .filter((file) => LIBRARY_FILES.has(file));
@@ -53,11 +54,36 @@ it.each([false, true])(
     const services = listServices(listGroups());
     const missing = services.flatMap((service) =>
       listImports(service)
-        .filter((file) => !service.scripts.some(({ name }) => name === file))
+        .filter((file) => !packScripts(service.scripts).some(({ name }) => name === file))
         .map((file) => `${service.name}: ${file}`),
     );
     expect(services.flatMap(listImports)).toContain('rocketmq_unread.py');
     expect(missing).toEqual([]);
+  },
+);
+
+it.each(['kafka', 'rocketmq', 'zookeeper'])(
+  '%s-node has every action that is run, and its programs',
+  (kind) => {
+    const { stack, platform, listGroups } = createSite();
+    new brokers.KafkaCluster(stack, 'events', { platform, dedicatedControllers: {} });
+    new brokers.RocketMqCluster(stack, 'trades', { platform, tls: true });
+    new brokers.ZooKeeperEnsemble(stack, 'locks', { platform, tls: true });
+    const groups = listGroups().filter((group) => listServices([group])[0]?.software.kind === kind);
+    const commands = groups.map(({ hosts, operator, ...group }) => [
+      group,
+      operator?.(),
+      hosts.flatMap(({ services }) => services.map(({ operations }) => commandsOf(operations))),
+    ]);
+    const used = JSON.stringify(commands).match(new RegExp(`(?<=/${kind}-node",")[\\w-]+`, 'g')) ?? [];
+    const archive = packScripts(listServices(groups)[0]?.scripts ?? []);
+    const table = archive.find(({ name }) => name === `${kind}-node`)?.text ?? '';
+    const programs = new Map(
+      table.matchAll(/"([\w-]+)": "([\w-]+)/g).map(([, action, name]) => [action, name]),
+    );
+    expect(used).toEqual(expect.arrayContaining(['status', 'drill', 'leave']));
+    expect(used.filter((action) => action !== 'status' && !programs.has(action))).toEqual([]);
+    expect(archive.map(({ name }) => name)).toEqual(expect.arrayContaining([...programs.values()]));
   },
 );
 

@@ -4,6 +4,7 @@
 
 erl() { :; }
 rabbitmq-admission() { return "${admission:-0}"; }
+rabbitmq-forgotten() { [[ $1 == check ]]; }
 rabbitmq-minority() { :; }
 rabbitmq-share() { :; }
 rabbitmq-expired() { [[ ${has_expired:-} ]]; }

@@ -9,9 +9,15 @@ const declare = (hosts: string, store = 'khepri'): ShellFacts => ({
 
 function nodeWith(...scripts: string[]): FakeNode {
   return {
-    scripts: ['declared', 'peers', 'generation', 'deploy-actions', 'kept-plugins', ...scripts].map(
-      (name) => `rabbitmq-${name}`,
-    ),
+    scripts: [
+      'declared',
+      'peers',
+      'generation',
+      'deploy-actions',
+      'membership',
+      'kept-plugins',
+      ...scripts,
+    ].map((name) => `rabbitmq-${name}`),
     fakes: 'rabbitmq-fakes.sh',
     facts: {
       ...declare('abc'),
@@ -197,8 +203,8 @@ describeScript(nodeWith('node'), 'rabbitmq-node begin', [
 ]);
 
 describeScript(nodeWith('node'), 'rabbitmq-node may-stop', [
-  ['the broker agrees', {}, 0, 'may_stop'],
-  ['the broker objects', { may_stop: 'behind\n75' }, 75, 'may_stop', 'behind'],
+  ['the broker agrees', {}, 0, 'may_stop, before_stop change'],
+  ['the broker objects', { may_stop: 'behind\n75' }, 75, 'may_stop, before_stop change', 'behind'],
   ['a broker that hangs may not stop', { may_stop: 'Error: no answer' }, 69, 'may_stop'],
   ['one that is not running may', { may_stop: 'Error: not running at all' }, 0, 'may_stop'],
   [
@@ -289,25 +295,25 @@ describeScript(nodeWith('node'), 'rabbitmq-node joined', [
     'tries again while new members copy',
     { joined: 'Error: no answer', copied: '5 9', rounds: 3 },
     69,
-    'voters, declare, release_undeclared, joined, count, joined',
+    'voters, declare, list_undeclared running, prune, release_undeclared, joined, count, joined',
   ],
   [
     'not if they have stalled',
     { joined: 'Error: no answer', copied: '5 5', rounds: 3 },
     69,
-    'voters, declare, release_undeclared, joined, count',
+    'voters, declare, list_undeclared running, prune, release_undeclared, joined, count',
   ],
   [
     'forgets an undeclared member',
     { release_undeclared: 'd\n0' },
     0,
-    'voters, declare, release_undeclared, forget_cluster_node rabbit@d, joined, safe_policies everywhere',
+    'voters, declare, list_undeclared running, prune, release_undeclared, forget_cluster_node rabbit@d, joined, safe_policies everywhere',
   ],
   [
     'not before its queues have moved',
     { release_undeclared: 'd\n1' },
     1,
-    'voters, declare, release_undeclared',
+    'voters, declare, list_undeclared running, prune, release_undeclared',
   ],
 ]);
 

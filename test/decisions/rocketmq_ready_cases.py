@@ -7,7 +7,7 @@ from fake_node import Ends, Files, Json, Outcome, ignore
 from fake_rocketmq import FakeRocketMq, address_of, describe_routes, host_of
 
 COVERS = {
-    "rocketmq-node": "is_awaited standing serve_names assert_knows_brokers registers_at "
+    "rocketmq-server": "is_awaited standing serve_names assert_knows_brokers registers_at "
     "explain_missing_route assert_registered lags_behind serve_messages readmit",
     "rocketmq_remoting": "is_known is_forgotten controller",
 }
@@ -86,7 +86,7 @@ class RunningServer(FakeRocketMq):
 
 
 def run(action: str, **state: Any) -> Callable[[], Outcome]:
-    return lambda: RunningServer(**state).run(f"rocketmq-node {action}")
+    return lambda: RunningServer(**state).run(f"rocketmq-server {action}")
 
 
 def measure(**state: Any) -> Callable[[], Outcome]:

@@ -18,7 +18,7 @@ COVERS = {
     "rocketmq-controller": "*",
     "rocketmq-elected": "follow lead register_alone group_of prepare confirmed write_epochs",
     "rocketmq-fixed": "logs_of_slaves refill follow await_replica start",
-    "rocketmq-node": "consent",
+    "rocketmq-server": "consent",
     "rocketmq_store": "has forget_after lost ask_consent shared_end",
 }
 STORE, REASON, CONSENT = "/var/lib/rocketmq/store", "/run/rocketmq/reason", "/run/rocketmq/consent"
@@ -151,7 +151,7 @@ class AwaitingConsent(FakeRocketMq):
 
 def consent(arguments: str, awaited: str) -> Callable[[], Outcome]:
     files = {REASON: f"run /opt/brokers/bin/rocketmq-node {awaited}"}
-    return lambda: AwaitingConsent(files).run(f"rocketmq-node {arguments}")
+    return lambda: AwaitingConsent(files).run(f"rocketmq-server {arguments}")
 
 
 def fixed(log: str, **state: Any) -> Callable[[], Outcome]:

@@ -6,7 +6,7 @@ from fake_node import Ends, Json, Outcome
 from fake_rocketmq import FakeRocketMq, address_of
 
 COVERS = {
-    "rocketmq-node": "may_stop list_synced assert_writes_go_on find_idle_replica hand_over leads",
+    "rocketmq-server": "may_stop list_synced assert_writes_go_on find_idle_replica hand_over leads",
     "rocketmq-stop": "find_obstacle hand_over",
     "rocketmq_remoting": "copied_to master_of leader copies elect",
 }
@@ -54,7 +54,7 @@ SYNC = {"controllers": 0, "files": require("inSyncReplicas", 2)}
 
 
 def run(action: str, **state: Any) -> Callable[[], Outcome]:
-    return lambda: FakeRocketMq(**state).run(f"rocketmq-node {action}")
+    return lambda: FakeRocketMq(**state).run(f"rocketmq-server {action}")
 
 
 def may_stop(**state: Any) -> Callable[[], Outcome]:
@@ -101,7 +101,7 @@ CASES: list[Case] = [
     ("it picks the first replica in sync", run("hand-over"), Ends(0, "", STOP, "elect 2")),
     (
         "or one whose host leads no group",
-        lambda: Spread(groups="ab").run("rocketmq-node hand-over"),
+        lambda: Spread(groups="ab").run("rocketmq-server hand-over"),
         Ends(0, "", STOP, "elect 3"),
     ),
     ("it never hands over to a replica that is behind", run("hand-over", in_sync=[1]), ALONE),
@@ -119,7 +119,7 @@ CASES: list[Case] = [
     ("nor has a fixed master", run("hand-over", controllers=0), YES),
     (
         "but each passes on its lockouts",
-        lambda: Sharing(host=2).run("rocketmq-node hand-over"),
+        lambda: Sharing(host=2).run("rocketmq-server hand-over"),
         Ends(0, "", "share"),
     ),
     ("a stopped master hands over", stop(), Ends(0, "to mq-2", STOP, "elect 2")),

@@ -10,7 +10,7 @@ from fake_node import NO_BOOTSTRAP, WAITS, Ends, Files, Outcome, locate
 from fake_zookeeper import HOME, FakeZooKeeper
 
 COVERS = {
-    "zookeeper-node": "accept_loss",
+    "zookeeper-member": "accept_loss",
     "zookeeper-prepare": "tell_state first_members awaited last_membership start",
     "zookeeper-recovery": "*",
     "zookeeper_disk": "has_data remove_partial_copy load_failure is_full purge",

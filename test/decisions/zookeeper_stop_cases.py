@@ -6,7 +6,7 @@ from fake_node import Ends, Outcome
 from fake_zookeeper import FakeZooKeeper
 
 COVERS = {
-    "zookeeper-node": "may_stop choose_voters_for_stop leave joined degraded list_differences change",
+    "zookeeper-member": "may_stop choose_voters_for_stop leave joined degraded list_differences change",
     "zookeeper_ensemble": "serving ask_myself",
 }
 STATUS, THREE = {"ONLY_ASKING": "1"}, Ends(0, "", "voters [1, 2, 3]")
@@ -17,7 +17,7 @@ FIVE = {"declared": 5, "voters": [1, 2, 3, 4, 5]}
 
 
 def run(action: str, **state: Any) -> Callable[[], Outcome]:
-    return lambda: FakeZooKeeper(**state).run(f"zookeeper-node {action}")
+    return lambda: FakeZooKeeper(**state).run(f"zookeeper-member {action}")
 
 
 def differs(sentence: str) -> Outcome:

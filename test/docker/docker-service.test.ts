@@ -198,8 +198,4 @@ describe('the query for values that a restart would lose', () => {
   it('fails if the server does not answer, so that it is not restarted', async () => {
     await expect(listLost({ code: 69, stderr: 'no answer\n' })).rejects.toThrow('no answer');
   });
-
-  it('finds none in a container of an earlier release, which has no such command', async () => {
-    expect(await listLost({ code: 127, stderr: 'not found\n' })).toEqual([]);
-  });
 });

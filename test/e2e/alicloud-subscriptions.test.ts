@@ -12,7 +12,7 @@ const PROD = {
   billing: { method: 'subscription', months: 12 },
 };
 const STOP = new RegExp(`^${HOST}: .*systemctl stop`);
-const DRAIN = /docker exec rabbitmq \S*rabbitmq-drain/;
+const DRAIN = /docker exec rabbitmq \S*rabbitmq-node drain/;
 const NEW_DISK = /new system disk/;
 
 let account: NewAccount;
@@ -68,7 +68,7 @@ it('drains a running machine, gives it a new system disk and rolls out, although
   expect(findMachine()?.values['user_data']).toBe(userData);
   cloud.expectOrder(DRAIN, STOP);
   cloud.expectOrder(STOP, NEW_DISK);
-  cloud.expectOrder(NEW_DISK, /docker exec .*rabbitmq-joined/);
+  cloud.expectOrder(NEW_DISK, /docker exec .*rabbitmq-node joined/);
   expect(cloud.matching(/^(create|update|delete) /)).toEqual([]);
 });
 

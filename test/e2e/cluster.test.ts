@@ -227,7 +227,7 @@ describe('npm run cdktf -- diff', () => {
 
 describe('a node that is about to be stopped', () => {
   const script = (host: string, name: string, ...args: string[]) =>
-    run('docker', ['exec', host, `/opt/brokers/bin/rabbitmq-${name}`, ...args]);
+    run('docker', ['exec', host, '/opt/brokers/bin/rabbitmq-node', name, ...args]);
   const member = (action: string, host: string) => evaluate(host, `sys:${action}('%2F_orders').`);
 
   it('waits for members on other nodes that are behind or not up, and is itself again after a drain', async () => {

@@ -32,6 +32,7 @@ describe(`a cluster that commit ${COMMIT} deployed`, () => {
     const said = deployment.transcript.length;
     deployment.use(`${ROOT}/dist/test/e2e/app.js`);
     deployment.change({ rabbitmqSettings: { default_queue_type: 'classic' } });
+    expect((await deployment.brokers('status')).output).toMatch(/-rabbitmq is healthy/);
     // They get no-new-privileges.
     const started = await startsDuring(HOSTS, () => deployment.mustApply());
     await traffic.goesOn();

@@ -2,7 +2,7 @@ import { TerraformStack, Testing } from 'cdktf';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { DockerPlatform, KafkaCluster, KafkaClusterProps, Monitoring } from '../../lib';
 import { ServerProperties } from '../../lib/core/config/given-properties';
 import { GroupSpec } from '../../lib/core/model/hosts/host';
@@ -153,7 +153,7 @@ describe('the monitoring of a cluster', () => {
 });
 
 // The script of release 0.6 starts MirrorMaker for any argument but `ready`.
-it('status asks a mirror without the script on its host, and says that it is not checked', () => {
+it('status says of a new mirror that it is not checked', () => {
   const scope = stack();
   const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24' });
   const place = vi.spyOn(platform, 'place');
@@ -164,7 +164,10 @@ it('status asks a mirror without the script on its host, and says that it is not
     rmSync(folder, { recursive: true });
   });
   const ask = ([program = '', ...args]: readonly string[] = []): string =>
-    execFileSync(program, args, { encoding: 'utf8', env: { ...process.env, OWN_FOLDER: folder } });
+    execFileSync('bash', [join(__dirname, `../../lib/kafka/mirror/node/${basename(program)}.sh`), ...args], {
+      encoding: 'utf8',
+      env: { ...process.env, OWN_FOLDER: folder },
+    });
   expect(ask(hosts[0]?.services[0]?.operations.describe)).toBe('MirrorMaker, not checked\n');
   expect(ask(operator?.().warnings)).toBe('');
 });

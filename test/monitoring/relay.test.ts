@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { issueServerCertificate } from '../../lib/command/certificates/issue';
-import { pythonModule } from '../../lib/core/node/python-module';
+import { listScripts } from '../../lib/core/node/archive';
 
 /** Sets up a fake clock that only `run` advances, and a DingTalk bot that responds with `answer`. */
 const PROGRAM = `
@@ -46,9 +46,8 @@ const REJECTION = `answer = '{"errcode": 130101, "errmsg": "send too fast"}'`;
 
 const cwd = mkdtempSync(join(tmpdir(), 'brokers-relay-'));
 beforeAll(() => {
-  const files = readdirSync(join(__dirname, '../../lib/monitoring/node'));
-  const names = files.flatMap((file) => /^(\w+)\.py$/.exec(file)?.[1] ?? []);
-  for (const { name, text } of names.map(pythonModule)) writeFileSync(join(cwd, name), text);
+  for (const { name, text } of listScripts('monitoring'))
+    writeFileSync(join(cwd, name.endsWith('.py') ? name : `${name}.py`), text);
 });
 afterAll(() => {
   rmSync(cwd, { recursive: true });

@@ -57,7 +57,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
   /** Copies `text` into the broker as its definitions file, and runs the reload script. */
   async function reload(text: string): Promise<{ readonly code: number; readonly stderr: string }> {
     await broker.copy({ [DEFINITIONS_PATH]: text });
-    return broker.exec('bash', '/opt/brokers/bin/rabbitmq-reload');
+    return broker.exec('bash', '/opt/brokers/bin/rabbitmq-node', 'reload');
   }
 
   const queues = (): Promise<string> =>
@@ -91,7 +91,10 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     expect(await reload(declared.replace('"test"', '"new"'))).toMatchObject({ code: 0 });
     expect([await login('test'), await login('new')]).toEqual(['refused', 'ok']);
     // The readiness check still passes, because nothing on a node logs in with this password.
-    expect(await broker.exec('/opt/brokers/bin/rabbitmq-ready')).toMatchObject({ code: 0, stderr: '' });
+    expect(await broker.exec('/opt/brokers/bin/rabbitmq-node', 'ready')).toMatchObject({
+      code: 0,
+      stderr: '',
+    });
     expect(await reload(declared)).toMatchObject({ code: 0 });
   });
 
@@ -114,23 +117,23 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
   it('reports an alarm with its node, its limit and the current value', async () => {
     const limit = (size: string): Promise<string> =>
       broker.evaluate(`fun(_) -> rabbit_disk_monitor:set_disk_free_limit("${size}"), "" end`);
-    const ready = '/opt/brokers/bin/rabbitmq-ready';
+    const ready = ['/opt/brokers/bin/rabbitmq-node', 'ready'];
     await limit('900TB');
-    await until('the alarm is told', 20, async () => (await broker.exec(ready)).code !== 0);
-    expect((await broker.exec(ready)).stderr).toMatch(
+    await until('the alarm is told', 20, async () => (await broker.exec(...ready)).code !== 0);
+    expect((await broker.exec(...ready)).stderr).toMatch(
       /^has an alarm, so that publishers are blocked: rabbit@broker-1: \d+ MiB of disk are free, the limit is 858306884 MiB\n$/,
     );
     await limit('1MB');
-    await until('the alarm is over', 20, async () => (await broker.exec(ready)).code === 0);
+    await until('the alarm is over', 20, async () => (await broker.exec(...ready)).code === 0);
   });
 
   it('may stop, drains and says so, and is itself again after', async () => {
-    const script = (name: string) => broker.exec(`/opt/brokers/bin/rabbitmq-${name}`);
+    const script = (name: string) => broker.exec('/opt/brokers/bin/rabbitmq-node', name);
     expect(await script('may-stop')).toMatchObject({ code: 0, stderr: '' });
     expect(await script('settle')).toMatchObject({ code: 0, stdout: '', stderr: '' });
     expect(await script('drain')).toMatchObject({ code: 0, stdout: '', stderr: '' });
     expect(await script('drain')).toMatchObject({ code: 0, stdout: '', stderr: '' });
-    expect(await broker.exec('/opt/brokers/bin/rabbitmq-ready', '--explain')).toMatchObject({
+    expect(await broker.exec('/opt/brokers/bin/rabbitmq-node', 'ready', '--explain')).toMatchObject({
       code: 77,
       stderr: 'cause: drained\nis in maintenance mode: rabbitmq-upgrade revive ends that\n',
     });
@@ -140,7 +143,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
   });
 
   it('may stop while it does not run, not when it hangs', async () => {
-    const mayStop = () => broker.exec('env', 'LIMIT=5', '/opt/brokers/bin/rabbitmq-may-stop');
+    const mayStop = () => broker.exec('env', 'LIMIT=5', '/opt/brokers/bin/rabbitmq-node', 'may-stop');
     expect((await broker.exec('rabbitmqctl', 'stop_app')).code).toBe(0);
     expect(await mayStop()).toMatchObject({ code: 0, stderr: '' });
     expect((await broker.exec('rabbitmqctl', 'start_app')).code).toBe(0);
@@ -151,14 +154,14 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
         stderr: 'the broker does not answer: Error: erl_call has no answer after 5 s\n',
       });
       // The other hosts wait for this reload.
-      expect((await broker.exec('/opt/brokers/bin/rabbitmq-reload')).stderr).toMatch(
+      expect((await broker.exec('/opt/brokers/bin/rabbitmq-node', 'reload')).stderr).toMatch(
         /^the broker does not answer: .* after 20 s/,
       );
     } finally {
       await broker.exec('pkill', '-CONT', 'beam.smp');
     }
     // No Erlang node has this name.
-    const other = ['env', 'RABBITMQ_NODENAME=other@broker-1', '/opt/brokers/bin/rabbitmq-may-stop'];
+    const other = ['env', 'RABBITMQ_NODENAME=other@broker-1', '/opt/brokers/bin/rabbitmq-node', 'may-stop'];
     expect(await broker.exec(...other)).toMatchObject({ code: 0, stderr: '' });
   });
 

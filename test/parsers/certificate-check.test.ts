@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { CertificateFiles } from '../../lib/command/certificates/certificate-folder';
 import { ServiceSpec } from '../../lib/core/model/hosts/service';
+import { packScripts } from '../../lib/core/node/archive';
 import { deliveredFiles } from '../../lib/core/node/bundle';
-import { nodeScript } from '../../lib/core/node/script';
 import { Secret } from '../../lib/core/secret';
 import { ServedCertificate, withCertificates } from '../../lib/core/tls/served-certificate';
 import { DockerCommand } from '../../lib/rollout/agent/engine/docker-command';
@@ -17,7 +17,7 @@ const PATH = '/etc/app/tls.pem';
 const NAMES = ['DNS:*.example.com', 'IP:10.0.0.1'];
 const [pairs, foreign] = [new Pairs(NAMES), new Pairs(NAMES)];
 const engine = new DockerCommand({});
-const BARE = { files: [], secrets: [], scripts: [nodeScript('install-files')], volumes: [], operations: {} };
+const BARE = { files: [], secrets: [], scripts: [], volumes: [], operations: {} };
 
 /** A certificate and key as strings, and how they are used. */
 interface Given extends Partial<
@@ -50,7 +50,7 @@ async function deliver({ cert, key, ...served }: Given, root = ''): Promise<void
     ...deliveredFiles({ name: 'app-1', address: '', aliases: [], services: [] }, service).map(
       ({ deliveredTo, text }) => [deliveredTo, text],
     ),
-    ...service.scripts.map(({ name, text }) => [`/opt/brokers/bin/${name}`, text]),
+    ...packScripts(service.scripts).map(({ name, text }) => [`/opt/brokers/bin/${name}`, text]),
     ...service.secrets.map(({ name }, index) => [`/etc/brokers/secrets/${name}`, [cert, key][index]]),
   ].map(([to, text = '']) => ({ to: `${root}${to}`, text, mode: 0o755 }));
   await engine.require(['cp', '-', `${CONTAINER}:/`], 'no copy', { input: await archiveOf(copies) });

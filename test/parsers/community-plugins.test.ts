@@ -1,4 +1,5 @@
 import { ServiceSpec } from '../../lib/core/model/hosts/service';
+import { packScripts } from '../../lib/core/node/archive';
 import { CommunityPlugin } from '../../lib/rabbitmq/community/community-plugin';
 import { CommunityPlugins } from '../../lib/rabbitmq/community/community-plugins';
 import { brokerService } from '../../lib/rabbitmq/service/broker-service';
@@ -44,7 +45,11 @@ describe('community plugins on a node', () => {
     ];
     await shell(`rm -rf ${root}/etc/rabbitmq/community`);
     await copyInto(new DockerCommand(), name, [
-      ...service.scripts.map(({ name: script, text }) => ({ to: `${BIN}/${script}`, text, mode: 0o755 })),
+      ...packScripts(service.scripts).map(({ name: script, text }) => ({
+        to: `${BIN}/${script}`,
+        text,
+        mode: 0o755,
+      })),
       ...[...service.files, ...settings].map(({ path, text }) => ({ to: root + path, text, mode: 0o644 })),
     ]);
     return service;

@@ -1,3 +1,4 @@
+import { packScripts } from '../../lib/core/node/archive';
 import { ContainerSettings } from '../../lib/core/node/container-options';
 import { nodeScript } from '../../lib/core/node/script';
 import { createMissing } from '../../lib/docker/agent/docker-hosts';
@@ -28,10 +29,6 @@ const START = [
   'exec sleep 600',
   '',
 ].join('\n');
-const SCRIPTS: Readonly<Record<string, string>> = {
-  'install-files': nodeScript('install-files').text,
-  start: START,
-};
 
 /** A file as a service declares it. */
 export interface DeclaredFile {
@@ -142,7 +139,7 @@ export function requestOf({
   services = ['app'],
   address = ADDRESS,
 }: Declared): AgentGroup {
-  const all = { ...SCRIPTS, ...scripts };
+  const all = { start: START, ...scripts };
   const manifest = [
     ...Object.entries(files).map(([path, { effect }]) => `0644 root ${effect} ${path}\n`),
     ...Object.keys(secrets).map((name) => `0400 root none /etc/brokers/secrets/${name}\n`),
@@ -177,7 +174,7 @@ export function requestOf({
         onChange: effect,
       })),
     ],
-    scripts: Object.entries(all).map(([each, text]) => ({ name: each, text })),
+    scripts: packScripts(Object.entries(all).map(([each, text]) => ({ name: each, text }))),
     secrets: Object.entries(secrets).map(([each, { value, effect }]) => ({
       name: each,
       value,

@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { shProgram } from '../../lib/core/node/program';
 import { nodeScript } from '../../lib/core/node/script';
+import { inlineScript } from '../../lib/rollout/agent/engine/inline-script';
 import { digestOfText, listValues } from '../../lib/rollout/agent/files/checksums';
 import { INSPECT_SCRIPT } from '../../lib/rollout/plan/facts';
 import { must, run } from '../../scripts/command';
@@ -250,7 +250,7 @@ describe('install-files', () => {
 
 describe('the inspection by a plan', () => {
   const inspect = (...args: string[]): Promise<string> =>
-    must('docker', 'exec', NAME, ...shProgram(INSPECT_SCRIPT, ...args));
+    must('docker', 'exec', NAME, ...inlineScript(INSPECT_SCRIPT, ...args));
 
   it('finds edited files with and without secrets, and prints no secret', async () => {
     await deliver({

@@ -1,4 +1,4 @@
-import { renderMirrorProgram } from '../../lib/kafka/mirror/program';
+import { listMirrorScripts } from '../../lib/kafka/mirror/program';
 import { run } from '../../scripts/command';
 import { provideSeries } from '../e2e/support/test-images';
 
@@ -7,6 +7,6 @@ it("the mirror's program compiles in its image, and starts with its main class",
     "cat >/tmp/main.java && OWN_FOLDER=/tmp exec java -cp '/opt/kafka/lib/*' /tmp/main.java /missing";
   const options = ['--rm', '--interactive', '--network=none', '--entrypoint=sh'];
   const words = ['run', ...options, await provideSeries('4.3', 'mirror'), '-c', script];
-  const { output } = await run('docker', words, { input: renderMirrorProgram().text });
+  const { output } = await run('docker', words, { input: listMirrorScripts().at(-1)?.text ?? '' });
   expect(output).toMatch(/NoSuchFileException: \/missing[^]*at CheckedMirror\.main/);
 });

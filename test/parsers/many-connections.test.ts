@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { connect, Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { shProgram } from '../../lib/core/node/program';
 import { renderHaproxy } from '../../lib/proxy/config/haproxy';
 import { renderListenOptions } from '../../lib/rabbitmq/config/listen-options';
 import { must } from '../../scripts/command';
@@ -57,7 +56,7 @@ it('a proxy keeps a broker that is too busy to accept its clients, and warns nea
   });
   const proxy = await startProxy(PLACE, config, { 'statistics-password': 'test' });
   onTestFinished(() => proxy.remove());
-  const warn = () => proxy.exec(...shProgram('proxy-warnings'));
+  const warn = () => proxy.exec('/opt/brokers/bin/proxy-warnings');
   await until('the proxy', 60, async () => (await proxy.exec('/opt/brokers/bin/proxy-ready')).code === 0);
 
   const paused = await broker.exec(

@@ -64,7 +64,7 @@ describe('on the way to a machine whose packets get lost', () => {
   });
 
   it('readiness keeps to its time', async () => {
-    const answer = await within(10, `${BIN}/rabbitmq-ready`, '--wait', '1');
+    const answer = await within(10, `${BIN}/rabbitmq-node`, 'ready', '--wait', '1');
     expect(answer).toMatchObject({ code: 1, output: 'n-2 does not accept AMQP connections yet\n' });
   });
 

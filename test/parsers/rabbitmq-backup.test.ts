@@ -1,6 +1,5 @@
 import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
 import { GENERATED_PREFIX } from '../../lib/rabbitmq/declarations/policy-entries';
-import { RABBITMQ } from '../../lib/rabbitmq/product';
 import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
 
 const ALL = { configure: '.*', write: '.*', read: '.*' };
@@ -50,11 +49,7 @@ async function definitions(): Promise<object> {
 }
 
 beforeAll(async () => {
-  const scripts = RABBITMQ.backup().scripts.map(
-    ({ name, text }) => [`/opt/brokers/bin/${name}`, text] as const,
-  );
   const files = {
-    ...Object.fromEntries(scripts),
     [DEFINITIONS_PATH]: JSON.stringify(DECLARED),
     '/etc/brokers/cluster': 'khepri\nrabbit@solo\n',
     '/etc/rabbitmq/enabled_plugins': '[rabbitmq_management,rabbitmq_shovel].',

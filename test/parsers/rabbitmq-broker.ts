@@ -1,3 +1,4 @@
+import { packScripts } from '../../lib/core/node/archive';
 import { brokerScripts } from '../../lib/rabbitmq/service/node-scripts';
 import { eventually } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
@@ -12,7 +13,7 @@ export const PUBLISH_API = '--publish=127.0.0.1::15672';
 
 /** Contents of the scripts of a broker, by their paths in its container. */
 export const SCRIPT_FILES: Readonly<Record<string, string>> = Object.fromEntries(
-  brokerScripts().map(({ name, text }) => [`/opt/brokers/bin/${name}`, text]),
+  packScripts(brokerScripts()).map(({ name, text }) => [`/opt/brokers/bin/${name}`, text]),
 );
 
 /** Starts the server directly, because the image's own wrapper would swallow signals and output. */

@@ -1,10 +1,11 @@
 // Locks a user out by hand on a real broker, and deploys it again in each of the three ways.
 import { Connection } from 'rabbitmq-client';
+import { sourceOf } from '../../lib/core/node/script';
 import { hasOtherPassword } from '../../lib/rabbitmq/agent/drift';
 import { readAccess, toDocument } from '../../lib/rabbitmq/agent/user-access';
 import { parseWithoutValues } from '../../lib/rabbitmq/agent/secrets';
 import { vhostDefinition } from '../../lib/rabbitmq/declarations/vhost';
-import { erlangScript } from '../../lib/rabbitmq/service/node-scripts';
+import { readErlang } from '../../lib/rabbitmq/service/node-scripts';
 import { UNKNOWN } from '../../lib/rollout/agent/request';
 import { Access, DECLARED, LOCKED_CASES, toUserAccess, withHash } from '../decisions/rabbitmq-locked-cases';
 import { ADMINISTRATOR } from './rabbitmq-broker';
@@ -293,7 +294,7 @@ describe.each(['3.10', '4.3'])('RabbitMQ %s', (series) => {
 
   it('leaves a user deleted when a node rejoins, and when a backup has more permissions for it', async () => {
     for (const name of ['rabbitmq_import', 'rabbitmq_backup_plan'])
-      await broker.copy({ [`${BIN}/${name}`]: erlangScript(name).text });
+      await broker.copy({ [`${BIN}/${name}`]: readErlang(name, sourceOf(`${name}.erl`)).text });
     await deploy('cluster', define());
     await setByHand({ topics: { 'amq.rabbitmq.trace': '^$' } });
     await run(`${BIN}/rabbitmq-node`, 'import', 'export', '/tmp/saved.json');

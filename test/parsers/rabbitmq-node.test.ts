@@ -35,8 +35,8 @@ describe('the modules', () => {
   });
 
   it('are loaded once, and again after a change', async () => {
-    const ask = "rabbitmq-describe; rabbitmq-eval 'erlang:check_old_code(rabbitmq_leaders).'";
-    const steps = `rabbitmq-settle; ${ask}; sed -i 's/, leads/, has/' ${BIN}/rabbitmq_leaders; ${ask}`;
+    const ask = "rabbitmq-node describe; rabbitmq-eval 'erlang:check_old_code(rabbitmq_leaders).'";
+    const steps = `rabbitmq-node settle; ${ask}; sed -i 's/, leads/, has/' ${BIN}/rabbitmq_leaders; ${ask}`;
     const answers = [queues(quorum(3), queue('classic', `node => ${node(1)}`))];
     expect((await standIn.shell(steps, { answers })).output).toBe(
       'RabbitMQ 4.0.5, leads 1 of 2 queues\nfalse\nRabbitMQ 4.0.5, has 1 of 2 queues\ntrue',

@@ -1,13 +1,13 @@
 // Hands objects over between stacks, which reach one real broker in each of the three ways.
 import { secretPlaceholder } from '../../lib/core/model/secrets/secret';
-import { bashProgram } from '../../lib/core/node/program';
+import { sourceOf } from '../../lib/core/node/script';
 import { compare, declare } from '../../lib/rabbitmq/agent/declare';
 import { listObjects } from '../../lib/rabbitmq/agent/entries';
 import { ManagementRequest, OtherStacks } from '../../lib/rabbitmq/agent/request';
 import { parseWithoutValues } from '../../lib/rabbitmq/agent/secrets';
 import { DefinitionsDocument } from '../../lib/rabbitmq/config/definitions';
 import { vhostDefinition } from '../../lib/rabbitmq/declarations/vhost';
-import { erlangScript } from '../../lib/rabbitmq/service/node-scripts';
+import { nodeCommand, readErlang } from '../../lib/rabbitmq/service/node-scripts';
 import { IO } from '../../lib/rollout/agent/process/console';
 import { UNKNOWN } from '../../lib/rollout/agent/request';
 import { provideSeries } from '../e2e/support/test-images';
@@ -104,16 +104,16 @@ async function deploy(stack: string, document = NOTHING, action = 'declare'): Pr
     const users = [{ ...ADMINISTRATOR, tags: ['administrator'] }, ...document.users];
     await broker.copy({ '/etc/rabbitmq/definitions.json': JSON.stringify({ ...document, users }) });
     if (!(stack in program)) return run(NODE, action);
-    return runWithInput(otherStacks, bashProgram('rabbitmq-other-stacks', NODE, action));
+    return runWithInput(otherStacks, nodeCommand('other-stacks', NODE, action));
   }
   const input = { ...document, otherStacks, owner: { id: stack, stack } };
-  return runWithInput(input, bashProgram('rabbitmq-stack', action));
+  return runWithInput(input, nodeCommand('for-stack', action));
 }
 
 /** Lists what the plan of the stack `app` reports. */
 async function plan(definitions: string, isChanged = false): Promise<readonly string[]> {
   const input = { ...parseWithoutValues(definitions), isChanged, owner: { id: 'app', stack: 'app' } };
-  return (await runWithInput(input, bashProgram('rabbitmq-stack', 'plan'))).match(/.+/g) ?? [];
+  return (await runWithInput(input, nodeCommand('for-stack', 'plan'))).match(/.+/g) ?? [];
 }
 
 const findDrift = async (document: DefinitionsDocument) =>
@@ -274,7 +274,7 @@ describe.each(['3.10', '4.3'])('stacks that share RabbitMQ %s', (series) => {
 
   it("leaves another stack's permission alone in a repair, and its user in an undo", async () => {
     for (const name of ['rabbitmq_import', 'rabbitmq_backup_plan'])
-      await broker.copy({ [`/opt/brokers/bin/${name}`]: erlangScript(name).text });
+      await broker.copy({ [`/opt/brokers/bin/${name}`]: readErlang(name, sourceOf(`${name}.erl`)).text });
     await run(NODE, 'import', 'export', '/tmp/before.json');
     const document = declareEachKind('granted');
     await deploy('app', document);

@@ -1,9 +1,9 @@
 /** Deploys to one real broker in each of the three ways. */
-import { bashProgram } from '../../lib/core/node/program';
 import { compare, declare } from '../../lib/rabbitmq/agent/declare';
 import { Item } from '../../lib/rabbitmq/agent/entries';
 import { OnlyUsers } from '../../lib/rabbitmq/agent/only-users';
 import { ManagementRequest } from '../../lib/rabbitmq/agent/request';
+import { nodeCommand } from '../../lib/rabbitmq/service/node-scripts';
 import { Drift, parseDrift } from '../../lib/rollout/agent/health/drift-lines';
 import { describeChanges } from '../../lib/rollout/agent/health/drift-text';
 import { IO } from '../../lib/rollout/agent/process/console';
@@ -53,11 +53,11 @@ function createRequest(document: object): ManagementRequest {
 
 function runAction(stack: Stack, action: string, document: object, only?: OnlyUsers): Promise<string> {
   if (stack === 'cluster') {
-    const script = `echo "$0" >/etc/rabbitmq/definitions.json && ONLY_USERS=$1 ${BIN}/rabbitmq-${action}`;
+    const script = `echo "$0" >/etc/rabbitmq/definitions.json && ONLY_USERS=$1 ${BIN}/rabbitmq-node ${action}`;
     return run('bash', '-c', script, JSON.stringify(document), only?.names.join('\n') ?? '');
   }
   const input = JSON.stringify({ ...document, isChanged: false, owner: { id: stack, stack }, only });
-  return run('bash', '-c', '"$@" <<<"$0"', input, ...bashProgram('rabbitmq-stack', action));
+  return run('bash', '-c', '"$@" <<<"$0"', input, ...nodeCommand('for-stack', action));
 }
 
 /** Returns what the deploy prints. */

@@ -1,6 +1,5 @@
 import { Connection } from 'rabbitmq-client';
 import { rabbitMqCommands } from '../../lib/rabbitmq/commands';
-import { scriptWithModule } from '../../lib/rabbitmq/service/node-scripts';
 import { eventually } from '../../scripts/command';
 import { provideSeries } from '../e2e/support/test-images';
 import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
@@ -12,12 +11,6 @@ const FILES = {
     'default_user = administrator\ndefault_pass = test\ncollect_statistics_interval = 500\n',
   '/etc/brokers/cluster': 'khepri\nrabbit@mq-1\n',
   '/etc/rabbitmq/advanced.config': '[{rabbit, [{quorum_tick_interval, 500}]}].',
-  ...Object.fromEntries(
-    scriptWithModule('rabbitmq-report', 'rabbitmq_report').map(({ name, text }) => [
-      `/opt/brokers/bin/${name}`,
-      text,
-    ]),
-  ),
 };
 const ODD = '订单\t$(id)"';
 

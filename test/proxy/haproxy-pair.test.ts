@@ -5,6 +5,7 @@ import { Testing, TerraformStack } from 'cdktf';
 import { ValidationError } from '../../lib/core/model/errors';
 import { commandsOf } from '../../lib/core/model/hosts/service';
 import { omitUndefined } from '../../lib/core/model/options/options';
+import { packScripts } from '../../lib/core/node/archive';
 import { Secret } from '../../lib/core/secret';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
@@ -290,7 +291,7 @@ describe('HaproxyPair', () => {
   it('ships the scripts that its commands name', () => {
     const { platform } = placePair();
     const { scripts, command, healthCheck, operations } = platform.service(0);
-    const shipped = scripts.map(({ name }) => `/opt/brokers/bin/${name}`);
+    const shipped = packScripts(scripts).map(({ name }) => `/opt/brokers/bin/${name}`);
     const used = [
       command[0],
       healthCheck.command[0],

@@ -124,11 +124,6 @@ describe('a listener that terminates TLS', () => {
     expect(textOf(listener)).toContain(`amqp.clients.crt" verify ${word}`);
   });
 
-  it('brings scripts that other proxies do not get', () => {
-    const names = (options: AmqpListenerOptions) => serviceOf(options).scripts.map(({ name }) => name);
-    expect(names({ tls })).toEqual([...names({}), 'proxy-tls-reload', 'certificates']);
-  });
-
   it.each<[Partial<Record<keyof ListenerTls | 'cert', unknown>>, string]>([
     [{ key: 'text' }, 'tls.key must be a Secret, got plain text'],
     [{ certificate: 'front.pem' }, 'tls.certificate must be PEM text'],

@@ -1,6 +1,6 @@
 /** Collects the drift of a stack from its hosts and from a plan. */
-import { SCRIPTS_DIRECTORY } from '../../core/model/hosts/service';
 import { References } from '../../core/terraform/expressions/references';
+import { ALL_SCRIPTS } from '../../rollout/agent/files/checksums';
 import { Difference } from '../../rollout/agent/health/drift-lines';
 import { DriftStatus, readDrift } from '../../rollout/agent/health/drift-status';
 import { GroupStatus } from '../../rollout/agent/health/group-status';
@@ -33,7 +33,7 @@ export async function findDrift(
     const found = combine(status, agent, plan);
     const files = hosts.flatMap(({ host, differing }) =>
       differing
-        .filter((path) => !path.startsWith(`${SCRIPTS_DIRECTORY}/`))
+        .filter((path) => path !== ALL_SCRIPTS)
         .map((object): Difference => ({
           kind: 'host',
           host,

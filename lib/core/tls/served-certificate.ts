@@ -14,7 +14,6 @@ import { CERTIFICATE_FORM, certificatesIn, knownChainOf } from '../model/tls/cer
 import { AUTHORITY_SECRET } from '../model/tls/client-tls';
 import { PLAIN_PORTS_FILE } from '../model/tls/plain-ports';
 import { NodeTls, ResolvedTls } from '../model/tls/tls';
-import { nodeScript } from '../node/script';
 
 /** Path of the CA certificate for inter-node traffic. */
 export const NODE_CA_PATH = '/etc/ssl/brokers/node-authority.pem';
@@ -107,7 +106,6 @@ export function withCertificates(
       { path: CERTIFICATE_LIST_PATH, text: list, mode: '0444', owner: 'root', onChange: 'none', shownAs },
     ],
     secrets: [...service.secrets, ...pairs.flatMap(secretsOf), ...listAuthoritySecrets(cluster)],
-    scripts: [...service.scripts, nodeScript('certificates')],
     operations: { ...service.operations, certificates: [`${SCRIPTS_DIRECTORY}/certificates`] },
   };
 }

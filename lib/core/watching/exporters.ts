@@ -6,7 +6,6 @@ import { Command, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/hosts/service'
 import { sidecarService } from '../model/hosts/sidecar';
 import { portVariables, SidecarPorts } from '../model/hosts/sidecar-ports';
 import { tcpPort } from '../model/network/ports';
-import { nodeScript } from '../node/script';
 
 /** The software of the image that has all exporters. Its version is the minimum for the node exporter. */
 export const EXPORTER = { kind: 'exporter', version: '1.11' } as const;
@@ -39,7 +38,7 @@ export function exporterService(exporter: Exporter): ServiceSpec {
     command: [`${SCRIPTS_DIRECTORY}/run-as`, 'exporter', ...command],
     capabilities: SWITCHING_USER,
     reservedMemoryMiB: EXPORTER_MIB,
-    scripts: [...['install-files', 'run-as', 'port-ready'].map(nodeScript), ...scripts],
+    scripts,
     ports: Object.entries(ports).map(([name, port]) => tcpPort(name, port, 'operators')),
     ready: [`${SCRIPTS_DIRECTORY}/port-ready`, String(Object.values(ports)[0])],
   });
@@ -55,7 +54,6 @@ export function nodeExporter(services: readonly string[], ports: SidecarPorts): 
     environment: portVariables(ports, 'nodeExporter', 'reports'),
     command: [program, 'serve', ...services],
     programs: ['prometheus-node-exporter', 'socat'],
-    scripts: [nodeScript('node-exporter')],
   });
   return {
     ...service,

@@ -4,7 +4,6 @@ import { Command, Report, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/hosts/
 import { portVariables, SidecarPorts } from '../model/hosts/sidecar-ports';
 import { isExporter } from '../model/product/metrics';
 import { shellQuote } from '../node/container-options';
-import { nodeScript } from '../node/script';
 import { nodeExporter } from './exporters';
 
 const REPORTER = `${SCRIPTS_DIRECTORY}/reporter`;
@@ -75,7 +74,6 @@ function addMetricsReporter(service: ServiceSpec, ports: SidecarPorts): ServiceS
     imageNeeds: { ...service.imageNeeds, ...programs('bash', 'df', 'nice', 'timeout') },
     scripts: [
       ...service.scripts,
-      nodeScript('reporter'),
       { name: 'reports', text: ['#!/bin/bash', ...lines.map((line) => `every ${line}`), ''].join('\n') },
     ],
   };

@@ -1,6 +1,6 @@
 import { NO_NEW_PRIVILEGES } from '../../core/node/container-options';
-import { shProgram } from '../../core/node/program';
 import { Engine } from '../../rollout/agent/engine/engine';
+import { inlineScript } from '../../rollout/agent/engine/inline-script';
 import {
   CLUSTER_ID_SCRIPT,
   DataFolder,
@@ -22,7 +22,7 @@ export function dockerData(
   const [volume] = dataFoldersOf(service) ?? [];
   if (data === undefined || volume === undefined) return undefined;
   return new DataFolder(data.replicaSet, async (action, args) => {
-    const command = shProgram(CLUSTER_ID_SCRIPT, action, data.path, RECORD_FOLDER, ...args);
+    const command = inlineScript(CLUSTER_ID_SCRIPT, action, data.path, RECORD_FOLDER, ...args);
     const answer = await engine.exec(container, command);
     if (answer.code === 0) return answer;
     // Mounting a volume that is missing would create it without its labels.

@@ -1,10 +1,10 @@
 /** Asks the containers of a group for a plan. */
 import { omitUndefined } from '../../core/model/options/options';
-import { shProgram } from '../../core/node/program';
 import { AgentError } from '../../rollout/agent/agent-error';
 import { DockerCommand } from '../../rollout/agent/engine/docker-command';
 import { Engine, TIMED_OUT } from '../../rollout/agent/engine/engine';
 import { execAll } from '../../rollout/agent/engine/exec-all';
+import { inlineScript } from '../../rollout/agent/engine/inline-script';
 import { CLUSTER_ID_SCRIPT, dataStateIn, RECORD_FOLDER } from '../../rollout/agent/files/data-folder';
 import { AgentInput, requireMember } from '../../rollout/agent/input';
 import { DeclaredService, UNKNOWN } from '../../rollout/agent/request';
@@ -94,13 +94,11 @@ async function inspectRunning(
 ): Promise<ServiceFacts> {
   const { args, input } = describeInspection(group, declared, compares);
   const { data } = declared;
-  const readData = data && shProgram(CLUSTER_ID_SCRIPT, 'inspect', data.path, RECORD_FOLDER, '0');
+  const readData = data && inlineScript(CLUSTER_ID_SCRIPT, 'inspect', data.path, RECORD_FOLDER, '0');
+  const options = { limitSeconds: HOST_SECONDS, ...(input !== '' && { input }) };
   const [service, folder] = await execAll(
-    engine,
-    name,
-    [shProgram(INSPECT_SCRIPT, ...args), readData ?? ['false']],
-    HOST_SECONDS,
-    input || undefined,
+    [inlineScript(INSPECT_SCRIPT, ...args), readData ?? ['false']],
+    (command) => engine.exec(name, command, options),
   );
   if (service.code === TIMED_OUT) throw new AgentError(`container ${name} does not answer`);
   return {

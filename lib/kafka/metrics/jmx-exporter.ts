@@ -1,9 +1,8 @@
 import { HostAlias } from '../../core/model/hosts/host';
 import { readableFile } from '../../core/model/hosts/server-service';
-import { SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../../core/model/hosts/service';
+import { SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/hosts/service';
 import { tcpPort } from '../../core/model/network/ports';
 import { MetricsEndpoint } from '../../core/model/product/metrics';
-import { pythonScript } from '../../core/node/script';
 import { METRICS_PORTS } from '../members';
 
 type Role = keyof typeof METRICS_PORTS;
@@ -57,28 +56,21 @@ export function withMetrics(server: ServiceSpec, role: Role, address: string): S
   const watched = {
     ...server,
     imageNeeds: { ...server.imageNeeds, [`the JMX exporter ${AGENT}`]: `test -e ${AGENT}` },
+    // Kafka's tools would take an agent from JAVA_TOOL_OPTIONS too.
     environment: { ...server.environment, JAVA_AGENT: agent },
     files: [...server.files, readableFile(SETTINGS, renderSettings(READINGS[role]), 'restart')],
-    scripts: server.scripts.map(withAgent),
     ports: [...server.ports, tcpPort(`${role}-metrics`, port, 'operators')],
   };
   if (role === 'controller') return watched;
   const report = `${SCRIPTS_DIRECTORY}/${REPORT}`;
   return {
     ...watched,
-    scripts: [...watched.scripts, pythonScript(REPORT)],
     reports: [
       { command: [report, 'disk'], everySeconds: 20 },
       { command: [report, 'lag'], everySeconds: 30 },
       { command: [report, 'expiry'], everySeconds: 60 },
     ],
   };
-}
-
-/** Changes the server's command alone. Kafka's tools would take an agent from JAVA_TOOL_OPTIONS too. */
-function withAgent(script: ScriptSpec): ScriptSpec {
-  if (script.name !== 'kafka-entrypoint') return script;
-  return { ...script, text: script.text.replace(' -cp ', () => ' "$JAVA_AGENT" -cp ') };
 }
 
 /** Renders JSON, which is YAML too. */

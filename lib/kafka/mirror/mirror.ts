@@ -15,8 +15,6 @@ import { omitUndefined } from '../../core/model/options/options';
 import { ProductMetrics } from '../../core/model/product/metrics';
 import { SecretForm } from '../../core/model/secrets/secret-form';
 import { javaFailures } from '../../core/node/java-failure';
-import { bashProgram } from '../../core/node/program';
-import { nodeScript } from '../../core/node/script';
 import { NO_CLIENTS } from '../../core/operator-spec';
 import { renderLog4j2Properties } from '../config/log4j2-properties';
 import { KafkaAclOptions } from '../declarations/acl';
@@ -25,7 +23,7 @@ import { KAFKA } from '../product';
 import { heapMiBOf } from '../services';
 import { MIRROR_METRICS } from './metrics';
 import { assertSource, KafkaMirrorSettings, KafkaSource } from './options';
-import { renderMirrorProgram } from './program';
+import { listMirrorScripts } from './program';
 import { Flow, FlowEnd, FOLDER, matches, MirrorSide, ownNamesOf, renderMirrorProperties } from './properties';
 
 const SOFTWARE = {
@@ -165,7 +163,7 @@ export class KafkaMirror extends HostGroup {
       readyTimeoutSeconds: this.#props.options.readyTimeoutSeconds ?? KAFKA.readyTimeoutSeconds,
       // Shows the warnings at the end of a deploy too.
       joinedCommand: [SCRIPT, 'warnings'],
-      operator: () => ({ ...NO_CLIENTS, warnings: bashProgram('kafka-mirror', 'warnings') }),
+      operator: () => ({ ...NO_CLIENTS, warnings: [SCRIPT, 'warnings'] }),
     };
   }
 
@@ -188,7 +186,7 @@ export class KafkaMirror extends HostGroup {
       capabilities: SWITCHING_USER,
       reservedMemoryMiB: memoryMiB,
       environment: { HEAP_MIB: String(heapMiBOf(memoryMiB)), OWN_FOLDER: '/run/mirror' },
-      scripts: [...['install-files', 'run-as', 'kafka-mirror'].map(nodeScript), renderMirrorProgram()],
+      scripts: listMirrorScripts(),
       files: [
         privateFile(`${FOLDER}/mirror.properties`, renderMirrorProperties(flow), 'restart', 'kafka'),
         readableFile(`${FOLDER}/topics-with-partitions`, sized.map((topic) => `${topic}\n`).join(''), 'none'),
@@ -210,8 +208,7 @@ export class KafkaMirror extends HostGroup {
     const rejection = { pattern: '^the mirror cannot start: (?<reason>.*)$', fatal: true };
     const operations = {
       ...service.operations,
-      // `status` may meet the script of release 0.6, which starts MirrorMaker for an unknown argument.
-      describe: bashProgram('kafka-mirror', 'describe'),
+      describe: [SCRIPT, 'describe'],
       failures: [rejection, ...javaFailures(logFormat)],
     };
     // It stores its progress when it stops.

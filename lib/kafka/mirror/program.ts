@@ -1,12 +1,16 @@
 import { ScriptSpec } from '../../core/model/hosts/service';
-import { sourceOf } from '../../core/node/script';
+import { listScripts } from '../../core/node/archive';
 
+/** Its name sorts before those of the other sources, so its class comes first. */
 const MAIN = 'kafka-checked-mirror.java';
-const PARTS = ['comparison', 'progress', 'side', 'topics'].map((name) => `kafka-mirror-${name}.java`);
 const IMPORT = /^import .*\n/gm;
 
 /** Joins the sources of the mirror's program, because a user's image with Java 21 launches only one file. */
-export function renderMirrorProgram(): ScriptSpec {
-  const sources = [MAIN, ...PARTS].map(sourceOf).join('');
-  return { name: MAIN, text: [...new Set(sources.match(IMPORT)), sources.replace(IMPORT, '')].join('') };
+export function listMirrorScripts(): readonly ScriptSpec[] {
+  const { java = [], other = [] } = Object.groupBy(listScripts('kafka/mirror'), ({ name }) =>
+    name.endsWith('.java') ? 'java' : 'other',
+  );
+  const sources = java.map(({ text }) => text).join('');
+  const text = [...new Set(sources.match(IMPORT)), sources.replace(IMPORT, '')].join('');
+  return [...other, { name: MAIN, text }];
 }

@@ -69,7 +69,7 @@ server=("${as_kafka[@]}" java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
   -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
   -XX:+ExitOnOutOfMemoryError -XX:+EnableDynamicAgentLoading -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties
   --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
-  -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties)
+  ${JAVA_AGENT:+"$JAVA_AGENT"} -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties)
 # Kafka's backlog of 50 overflows when the clients of another broker reconnect, and health checks fail.
 backlog=socket.listen.backlog.size
 grep -q "^ *$backlog" /etc/kafka/server.properties || server+=(--override "$backlog=4096")

@@ -9,10 +9,10 @@ import socket
 import ssl
 import sys
 from concurrent.futures import ThreadPoolExecutor
-from importlib import import_module
 from pathlib import Path
 from typing import NoReturn
 
+import kafka_client_listener as client_listener
 import kafka_cluster as cluster
 import kafka_protocol as protocol
 import kafka_watchers as watchers
@@ -23,14 +23,11 @@ from kafka_room import MIB, Room, size
 from node_command import CommandError, main
 
 protocol.ANSWER_SECONDS = watchers.ANSWER_SECONDS = 5
-# Hosts of earlier releases do not have this module.
-CLIENT_LISTENER = "kafka_client_listener"
 ESTABLISHED = "01"
 MIN_FREE_LIMIT_MIB = 16
 
 
 def reject(cause: str, reason: str) -> NoReturn:
-    """Prints the cause itself, since the modules of earlier releases do not."""
     print("cause:", cause, file=sys.stderr)
     raise CommandError(reason)
 
@@ -46,8 +43,8 @@ def answers(member: Member) -> bool:
         return bool(member.connect())
     except CommandError as error:
         if member in BROKERS and is_tls_failure(error):
-            with contextlib.suppress(CommandError, ImportError):
-                return bool(import_module(CLIENT_LISTENER).ClientConnection(member))
+            with contextlib.suppress(CommandError):
+                return bool(client_listener.ClientConnection(member))
     return False
 
 
@@ -59,8 +56,8 @@ def connect() -> tuple[protocol.Connection, bool]:
         if is_tls_failure(error):
             users = json.loads(Path("/etc/kafka/declared.json").read_text())["users"]
             administrator = next(each for each in users if each["name"] == cluster.DECLARED["administrator"])
-            with contextlib.suppress(CommandError, ImportError):
-                return import_module(CLIENT_LISTENER).log_in(administrator), False
+            with contextlib.suppress(CommandError):
+                return client_listener.log_in(administrator), False
     reject("not-serving", "no broker accepts clients")
 
 

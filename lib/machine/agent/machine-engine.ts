@@ -77,10 +77,10 @@ export class MachineEngine extends Engine {
   public override execWithRetries(
     container: string,
     command: readonly string[],
-    { retrySeconds, finalCode, limitSeconds }: Retries,
+    { retrySeconds, finalCodes, limitSeconds }: Retries,
   ): Promise<CommandResult> {
     const words = ['docker', 'exec', container, ...command];
-    const script = scriptCommand('machine-retry', String(retrySeconds), String(finalCode), ...words);
+    const script = scriptCommand('machine-retry', String(retrySeconds), finalCodes.join(' '), ...words);
     // The cloud lists a command by its first line.
     const title = commandLine(...words).replaceAll('\n', ' ');
     return this.machine.exec(`# ${title}\n${script}`, { limitSeconds });

@@ -9,8 +9,7 @@ import { privateFile, readableFile } from '../../core/model/hosts/server-service
 import { Command, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/hosts/service';
 import { shownByChecksum } from '../../core/model/hosts/shown-parts';
 import { shortDigest } from '../../core/model/text/digest';
-import { pythonModule } from '../../core/node/python-module';
-import { pythonScript } from '../../core/node/script';
+import { listScripts } from '../../core/node/archive';
 import { CommonSettings } from '../../core/server-group';
 import { DATA_FOLDER, MONITORING_USER, monitoringService } from '../service';
 import { renderAlertmanagerConfig } from './alertmanager-config';
@@ -20,8 +19,6 @@ import { Alerting, relayConfig } from './relay-config';
 const ALERTMANAGER_FILE = '/etc/monitoring/alertmanager.json';
 const RELAY_FILE = '/etc/monitoring/relay.json';
 const RELAY_VERSION_FILE = '/etc/monitoring/relay.version';
-const SHARED_MODULES = ['alerts_api', 'relay_message', 'relay_states'];
-const OVERVIEW_MODULES = ['facts', 'page', 'server', 'state', 'words'].map((name) => `overview_${name}`);
 
 /**
  * Describes `relay` and `alertmanager`. Both also run without receivers, so adding one restarts nothing.
@@ -73,7 +70,6 @@ function alertmanager(settings: CommonSettings, ports: AlertingPorts): ServiceSp
     hasData: true,
     reservedMemoryMiB: 64,
     files: [readableFile(ALERTMANAGER_FILE, renderAlertmanagerConfig(ports.relay), 'restart')],
-    scripts: [pythonScript('alerts'), ...SHARED_MODULES.map(pythonModule)],
   });
 }
 
@@ -84,10 +80,6 @@ function relay(
   overview: readonly FileSpec[],
 ): ServiceSpec {
   const { text, secrets } = relayConfig(alerting, settings.logFormat ?? 'text');
-  const scripts = [
-    pythonScript('relay'),
-    ...[...SHARED_MODULES, ...OVERVIEW_MODULES, 'relay_outbox', 'relay_receivers'].map(pythonModule),
-  ];
   return monitoringService(settings, {
     name: 'relay',
     label: 'Relay',
@@ -102,10 +94,9 @@ function relay(
       // The relay notices a changed file by itself.
       privateFile(RELAY_FILE, text, 'reload', MONITORING_USER),
       // Python reads its code only at the start, so an upgrade of the package must restart the relay.
-      readableFile(RELAY_VERSION_FILE, shortDigest(JSON.stringify(scripts)), 'restart'),
+      readableFile(RELAY_VERSION_FILE, shortDigest(JSON.stringify(listScripts('monitoring'))), 'restart'),
       ...overview.map(shownByChecksum),
     ],
-    scripts,
     secrets,
   });
 }

@@ -30,8 +30,8 @@ if [ "$state" != ok ]; then
     }') || true
   fail waiting "$state$(echo "$answers" | tr -d '\n' | sed 's/^,/:/')"
 fi
-# begin keepalived
+# The holder of the VIP answers a joining host only after its own change, which waits until that host is ready.
+[ -n "${FLOATING_ADDRESS:-}" ] && ! grep -q proxy-check-joining /etc/keepalived/keepalived.conf || exit 0
 kill -0 "$(cat /run/brokers/keepalived.pid 2>/dev/null)" 2>/dev/null || fail needs-restart 'keepalived does not run'
 fetch "$FLOATING_ADDRESS" alive >/dev/null ||
   fail network "the virtual IP $FLOATING_ADDRESS does not answer: no healthy proxy holds it"
-# end keepalived

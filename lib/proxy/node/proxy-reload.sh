@@ -42,8 +42,7 @@ if changed "$below/etc/haproxy/haproxy.cfg" "$runtime/haproxy.loaded"; then
     fail "haproxy rejects its configuration: $(printf '%s\n' "$report" | grep -m 1 ALERT | sed "s#$below/#/#")"
   }
 fi
-# begin keepalived
-if changed "$below/etc/keepalived/keepalived.conf" "$runtime/keepalived.loaded"; then
+if [ -n "${FLOATING_ADDRESS:-}" ] && changed "$below/etc/keepalived/keepalived.conf" "$runtime/keepalived.loaded"; then
   [ -n "${ONLY_ASKING:-}" ] || "${0%/*}/proxy-interface" "$below"
   status=0
   report=$(keepalived -t -f "$below/etc/keepalived/keepalived.conf" 2>&1) || status=$?
@@ -53,7 +52,6 @@ if changed "$below/etc/keepalived/keepalived.conf" "$runtime/keepalived.loaded";
     fail "keepalived rejects its configuration: $(printf '%s\n' "$report" | head -n 1 | sed "s#$below/#/#")"
   fi
 fi
-# end keepalived
 [ -z "$below" ] || exit 0
 
 (umask 077 && "${0%/*}/proxy-secrets" >"$secrets")
@@ -66,9 +64,7 @@ if changed "$secrets" "$secrets.loaded" || changed /etc/haproxy/haproxy.cfg "$ru
   cp "$secrets" "$secrets.loaded"
 fi
 
-# begin keepalived
-if changed /etc/keepalived/keepalived.conf "$runtime/keepalived.loaded"; then
+if [ -n "${FLOATING_ADDRESS:-}" ] && changed /etc/keepalived/keepalived.conf "$runtime/keepalived.loaded"; then
   kill -HUP "$(cat "$runtime/keepalived.pid")" || fail 'keepalived does not run'
   cp /etc/keepalived/keepalived.conf "$runtime/keepalived.loaded"
 fi
-# end keepalived

@@ -2,7 +2,6 @@
 import { AgentError } from '../../rollout/agent/agent-error';
 import { isFromState } from '../../rollout/agent/deployment-owner';
 import { readInput } from '../../rollout/agent/input';
-import { DeclaredGroup } from '../../rollout/agent/request';
 import { describeDrift } from '../../rollout/plan/differences';
 import { PlanResult } from '../../rollout/plan/result';
 import { parseBrokerDrift, runInBroker } from './platform-agent';
@@ -16,7 +15,7 @@ export async function checkDeclarations(request: PlatformRequest): Promise<PlanR
   const { owner, access = '{}' } = readInput<DeclarationsInput>();
   if (owner === '') return describeDrift({});
   if (!isFromState(JSON.parse(access) as object)) {
-    const { stack } = JSON.parse(request.group) as DeclaredGroup;
+    const { stack } = request.group;
     throw new AgentError(`the cluster is not deployed. Run: npx cdktf deploy ${stack}`);
   }
   const lines: string[] = [];

@@ -9,7 +9,6 @@ import { AgentError } from '../../rollout/agent/agent-error';
 import { Drift, parseDrift } from '../../rollout/agent/health/drift-lines';
 import { INPUT_VARIABLE, readInput, requireMember } from '../../rollout/agent/input';
 import { createTemporaryFolder, onShutdown } from '../../rollout/agent/process/shutdown';
-import { DeclaredGroup } from '../../rollout/agent/request';
 import { CommandInput, RunOperation } from '../../rollout/operator/operation';
 import { readLimit } from './only-users';
 import { DeclarationsInput, PlatformRequest, toDriftSource } from './request';
@@ -63,7 +62,7 @@ export async function runInBroker(
   const folder = createTemporaryFolder('brokers-request-');
   try {
     const path = join(folder, 'request.json');
-    writeFileSync(path, JSON.stringify({ ...(JSON.parse(request.group) as object), ...values }));
+    writeFileSync(path, JSON.stringify({ ...request.group, ...values }));
     const env = {
       ...process.env,
       [INPUT_VARIABLE]: JSON.stringify({ ...own, request: path, operation } satisfies CommandInput),
@@ -89,6 +88,6 @@ export async function runInBroker(
 
 /** Reads the output of a broker. The command that reverts a kept value runs in the cluster's stack. */
 export function parseBrokerDrift(request: PlatformRequest, lines: readonly string[]): Drift {
-  const { stack, name: cluster } = JSON.parse(request.group) as DeclaredGroup;
+  const { stack, name: cluster } = request.group;
   return { ...parseDrift(lines, toDriftSource(request)), kept: parseDrift(lines, { stack, cluster }).kept };
 }

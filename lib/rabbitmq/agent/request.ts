@@ -1,6 +1,7 @@
 import { Command } from '../../core/model/hosts/service';
 import { DriftSource } from '../../rollout/agent/health/drift-lines';
 import { AgentInput } from '../../rollout/agent/input';
+import { DeclaredGroup } from '../../rollout/agent/request';
 import { Entry } from './entries';
 
 /** The input of the agent that applies declarations through a platform. */
@@ -56,9 +57,9 @@ export interface ManagementRequest extends DeclarationsRequest {
 export interface PlatformRequest extends DeclarationsRequest {
   /** Path of that agent, from the folder of the stack. */
   readonly program: string;
-  /** The result of `GroupAccess.renderRequest`. */
-  readonly group: string;
-  /** Runs `rabbitmq-stack.sh`. */
+  /** The result of `GroupAccess.describeGroup`. */
+  readonly group: DeclaredGroup;
+  /** Runs `rabbitmq-for-stack.sh`. */
   readonly command: Command;
 }
 

@@ -2,7 +2,6 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { FailurePattern, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/hosts/service';
 import { has } from '../../core/model/options/option-kinds';
 import { assertDistinctPaths } from '../service/added-file';
-import { scriptWithModule } from '../service/node-scripts';
 import { RabbitMqPlugin } from '../service/plugins';
 import { RabbitMqVersion } from '../versions/version';
 import { CommunityPlugin } from './community-plugin';
@@ -62,7 +61,6 @@ export class CommunityPlugins {
     return {
       ...service,
       files,
-      scripts: [...service.scripts, ...scriptWithModule(SCRIPT, 'rabbitmq_community')],
       operations: {
         ...service.operations,
         check: [script, 'check', ...check],

@@ -7,7 +7,6 @@ import { Login } from '../../core/model/secrets/login';
 import { Secret } from '../../core/secret';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
 import { RABBITMQ } from '../product';
-import { scriptWithModule } from '../service/node-scripts';
 import { RabbitMqPlugin } from '../service/plugins';
 import { brokerAlerts } from './alerts';
 import { asksForLogin, brokerEndpoints, METRICS_USER } from './endpoints';
@@ -71,11 +70,10 @@ export class BrokerMetrics {
   }
 }
 
-/** Adds a script that reports the metrics which RabbitMQ does not export. */
+/** Reports the metrics which RabbitMQ does not export. */
 export function addMetricsReporter(service: ServiceSpec): ServiceSpec {
   return {
     ...service,
-    scripts: [...service.scripts, ...scriptWithModule('rabbitmq-report', 'rabbitmq_report')],
     reports: [{ command: [`${SCRIPTS_DIRECTORY}/rabbitmq-report`], everySeconds: 10 }],
   };
 }

@@ -26,11 +26,6 @@ has_metadata() {
   has \( -name schema.DAT -o -path '*/coordination/*/names.dets' \)
 }
 
-# The independent brokers of a warren do not have this script.
-generation() {
-  [[ ! -e $bin/rabbitmq-generation ]] || $bin/rabbitmq-generation "$@"
-}
-
 # Asks a node with data to remove this node's memberships. Sets `why` on failure.
 is_dismissed() {
   local answer
@@ -77,7 +72,7 @@ await_admission() {
   while survey; do
     [[ $seen == "${holders[*]}" ]] || SECONDS=0 seen=${holders[*]}
     for node in "${holders[@]}"; do
-      is_dismissed "$node" && generation adopt "$node" && touch /run/brokers/joins && return
+      is_dismissed "$node" && $bin/rabbitmq-generation adopt "$node" && touch /run/brokers/joins && return
     done
     if ((${#holders[@]} == 0)) && ((${#silent[@]} == 0)) && is_known; then
       :
@@ -99,8 +94,8 @@ await_admission() {
 }
 
 rm -f $waiting /run/brokers/{begin,joins}
-generation check
-[[ ! -e $bin/rabbitmq-forgotten ]] || $bin/rabbitmq-forgotten check
+$bin/rabbitmq-generation check
+$bin/rabbitmq-forgotten check
 if ((${#nodes[@]} < 2)); then
   while ! has_metadata && is_known; do sleep 1; done
 elif ! has_metadata || ! has -name names.dets ! -path '*/coordination/*'; then

@@ -69,8 +69,8 @@ case $status in
     exit "$status"
     ;;
 esac
-# RabbitMQ repeats a value that it cannot read. The staged secrets are next to this script's folder.
-for path in "${0%/opt/*}"/etc/brokers/secrets/setting-*; do
+# RabbitMQ repeats a value that it cannot read.
+for path in "${STAGED_SECRETS:-/etc/brokers/secrets}"/setting-*; do
   [[ ! -f $path ]] || report=${report//"$(<"$path")"/***}
 done
 reasons=$(sed -E 's/^[ -]+//; /^(Error preparing|Are these files|$)/d' <<<"${report//"$1"/}" |

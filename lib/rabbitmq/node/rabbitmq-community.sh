@@ -46,8 +46,7 @@ install_unpacked() {
 case $1 in
   check)
     assemble "${!#}"
-    # The command is staged beside this script.
-    PLUGINS_FOLDER=$trial "${0%/*}/${2##*/}" "${@:3}"
+    PLUGINS_FOLDER=$trial "${@:2}"
     ;;
   start)
     for previous in "$home"/plugins/*/"$mark"; do rm -rf "${previous%/*}"; done

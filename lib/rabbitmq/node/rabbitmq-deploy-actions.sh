@@ -45,17 +45,17 @@ tell_while_copying() {
 explain_missing() {
   local question='rabbit:is_running() orelse hd([starting || rabbit:is_booting()] ++ [element(1, init:get_status())]).'
   case $(LIMIT=9 $bin/rabbitmq-eval "$question" 2>/dev/null) in
-    true) if_installed ignore_faulty_nodes ;;
+    true) ignore_faulty_nodes ;;
     starting) fail_as starting 'is still starting' ;;
     stopping) fail_as starting 'is stopping' ;;
   esac
 }
 
 # shellcheck source=lib/rabbitmq/node/rabbitmq-membership.sh
-[[ ! -f $bin/rabbitmq-membership ]] || . $bin/rabbitmq-membership
+. $bin/rabbitmq-membership
 case $action in
-  drain) if_installed exit_if_forgotten ;;
-  drift) if_installed report_if_forgotten ;;
+  drain) exit_if_forgotten ;;
+  drift) report_if_forgotten ;;
 esac
 
 # The remaining members of each queue must be able to elect a leader. The action itself reports a silent broker.
@@ -67,11 +67,11 @@ esac
 case $action in
   may-stop)
     ask "${LIMIT:-60}" may_stop || true
-    ((code != 0 && code != 75)) || if_installed prepare_stop
+    ((code != 0 && code != 75)) || prepare_stop
     ((code != 0)) || exit 0
     # Stopping a broker that is not running is always safe. A broker that hangs may be part of a majority.
     ! is_down || exit 0
-    if_installed exit_if_forgotten
+    exit_if_forgotten
     [[ $answer != "$expired" ]] || fail "$expired, so the broker could not rejoin: renew it first"
     ((code != 69)) || answer="the broker does not answer: $answer"
     echo "$answer" >&2 && exit "$code"
@@ -87,7 +87,7 @@ case $action in
     tell "${LIMIT:-900}" "$@"
     module=rabbitmq_limits tell 60 kept
     module=rabbitmq_durability tell 60 drift
-    if_installed report_members
+    report_members
     ;;
   # A broker that is not up has nothing to drain.
   drain)
@@ -108,12 +108,12 @@ case $action in
   repair)
     module=rabbitmq_declare import repair
     [[ -z ${ONLY_USERS:-} ]] || exit 0
-    if_installed repair_members
+    repair_members
     module=rabbitmq_durability tell 300 restore
     ;;
   joined)
     module=rabbitmq_declare import declare
-    [[ -n ${ONLY_USERS:-} ]] || if_installed remove_extra_members
+    [[ -n ${ONLY_USERS:-} ]] || remove_extra_members
     hosts=$(tell 300 release_undeclared)
     for host in $hosts; do
       forget "$host"
@@ -124,7 +124,6 @@ case $action in
     for node in "${nodes[@]}"; do $bin/rabbitmq-eval "$(<$bin/rabbitmq_minority)." "$node" &>/dev/null || true; done
     module=rabbitmq_safe_policies ask 120 safe_policies everywhere || true
     ;;
-  check | upgrade-check | recover) exec "$bin/rabbitmq-$action" "${@:2}" ;;
   *) return 0 ;;
 esac
 exit

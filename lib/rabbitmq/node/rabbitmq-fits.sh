@@ -10,8 +10,7 @@ set -euo pipefail
 
 memory=$1
 share=''
-# A broker of an earlier release gets the script only in its roll-out, and is checked again then.
-if [[ ${MEMORY_SHARES:-} && -e /opt/brokers/bin/rabbitmq-share ]]; then
+if [[ ${MEMORY_SHARES:-} ]]; then
   memory=$(/opt/brokers/bin/rabbitmq-share memory) share=", its share of a machine with other hosts"
 fi
 ((memory > 0)) || memory=${MACHINE_MEMORY_MIB:-0}

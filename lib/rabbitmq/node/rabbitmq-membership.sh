@@ -1,6 +1,6 @@
 #!/bin/bash
 # Gives `rabbitmq-node` the functions that compare and restore members; see `rabbitmq_placement`.
-# `rabbitmq-deploy-actions` sources this script. The brokers of a warren do not have it.
+# `rabbitmq-deploy-actions` sources this script.
 # shellcheck disable=SC2034,SC2086,SC2154 # `rabbitmq-node` has the variables.
 # shellcheck source=lib/rabbitmq/node/rabbitmq-peers.sh
 . $bin/rabbitmq-peers

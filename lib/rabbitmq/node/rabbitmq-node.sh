@@ -19,7 +19,7 @@
 #   vet FILE                  exits 3 when these definitions are impossible, or would implicitly lose messages
 #   vet_plan FILE             the same, without the values that a plan does not know
 #   migrate RECORD            starts a record that an earlier release has not kept; see `rabbitmq-migrate`
-#   stack ACTION FILE         applies the definitions of another stack; see `rabbitmq-stack`
+#   stack ACTION FILE         applies the definitions of another stack; see `rabbitmq-for-stack`
 #   joined                    declares, then completes a change of members or an upgrade
 #   rejoin                    restores the queue replicas of a node that had lost its data
 #   recover                   on an empty node: lets the nodes with data continue without the empty ones
@@ -30,15 +30,25 @@
 #   voters                    makes members of quorum queues vote again that have forgotten their promotion
 #   safe-policies             starts the process that maintains the generated policies
 #   streams NODE...           adds missing stream replicas
-#   check, upgrade-check      see the scripts of these names, which work without a running broker
+#
+# These actions have a script of their own, which describes them:
+#   for a deploy or plan      check, upgrade-check, fits, remember, restart-cause, progress
+#   for other stacks          other-stacks, for-stack
+#   for commands              status, takes-writes, warnings, backlogs, single-replicas, recovery, drill, cli
 #
 # A failure prints one sentence on standard error. Every action may be repeated.
 # The Erlang modules beside this script decide, inside the broker. This script does what a broker cannot.
 set -euo pipefail
+
+bin=/opt/brokers/bin action=${1:-}
+case $action in
+  status) exec $bin/node-status "${@:2}" ;;
+  check | upgrade-check | fits | remember | restart-cause | progress | other-stacks | for-stack | takes-writes | \
+    warnings | backlogs | single-replicas | recovery | recover | drill | cli) exec "$bin/rabbitmq-$action" "${@:2}" ;;
+esac
 # shellcheck source=lib/rabbitmq/node/rabbitmq-declared.sh
 . "${0%/*}/rabbitmq-declared"
 
-bin=/opt/brokers/bin action=${1:-}
 module=rabbitmq_${action//-/_}
 # Exists while this node has closed its listeners; see `rabbitmq_minority`.
 minority=/var/lib/rabbitmq/minority
@@ -77,11 +87,6 @@ tell() {
     sed '$d' <<<"$answer"
   done
   [[ -z $answer ]] || echo "$answer"
-}
-
-# Calls a function of the scripts that change members, which a warren's independent brokers do not have.
-if_installed() {
-  ! declare -F "$1" >/dev/null || "$@"
 }
 
 # Uses the tool, since its steps differ from series to series.
@@ -136,7 +141,7 @@ is_out_of_service() {
 
 # Fails for the cause $1 of `why_closed`. A roll-out records its restart before it drains, and resumes it later.
 fail_out_of_service() {
-  if_installed fail_if_forgotten
+  fail_if_forgotten
   local reason='has suspended its listeners: rabbitmqctl resume_listeners ends that'
   [[ $1 != drained ]] || reason='is in maintenance mode: rabbitmq-upgrade revive ends that'
   [[ $1 != app-stopped ]] || reason='has stopped its application: rabbitmqctl start_app ends that'
@@ -159,7 +164,7 @@ ready() {
   done
   ! has_expired ||
     fail_as certificate-expired "$expired, so alarms and queues cannot be checked: renew it before any broker restarts"
-  [[ ! $explain ]] || if_installed fail_if_forgotten
+  [[ ! $explain ]] || fail_if_forgotten
   $bin/rabbitmq-health "$own" || ! is_out_of_service "$own" || fail_out_of_service "$answer"
   # The AMQP listener opens last in a boot. Polling Erlang earlier only slows the boot of all nodes down.
   for host in "${nodes[@]#*@}"; do
@@ -181,7 +186,7 @@ ready() {
   fail_if_waiting
   # Nodes see each other some moments after they accept connections.
   until ask 30 "$check" "${without[@]}" || ((code != 75 || SECONDS >= wait)); do sleep 0.25; done
-  [[ ! $explain || $code != 75 ]] || if_installed explain_missing
+  [[ ! $explain || $code != 75 ]] || explain_missing
   ((code != 77)) || fail_out_of_service "$answer"
   # The kernel accepts connections for a broker that hangs, but not for one that boots.
   ((code != 69)) ||
@@ -198,7 +203,7 @@ ready() {
 }
 
 # shellcheck source=lib/rabbitmq/node/rabbitmq-deploy-actions.sh
-[[ ! -f $bin/rabbitmq-deploy-actions ]] || . $bin/rabbitmq-deploy-actions
+. $bin/rabbitmq-deploy-actions
 case $action in
   ready) ready "$@" ;;
   rejoin)

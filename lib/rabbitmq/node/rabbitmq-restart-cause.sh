@@ -4,7 +4,7 @@
 # node.
 set -euo pipefail
 
-if [[ -e /opt/brokers/bin/rabbitmq-forgotten ]] && /opt/brokers/bin/rabbitmq-forgotten ask; then
+if /opt/brokers/bin/rabbitmq-forgotten ask; then
   exec echo 'the cluster has forgotten this node'
 fi
 

@@ -1,12 +1,10 @@
 #!/bin/bash
 # Exits 0 if clients can publish at this broker. Otherwise prints the causes, and says why not.
-# $1: the function of `rabbitmq_takes_writes.script`
-# $2: the script `rabbitmq-expired`, which hosts of earlier releases do not have
 set -euo pipefail
 bin=/opt/brokers/bin accepts=true
 
 $bin/rabbitmq-health || accepts=false
-if $accepts && bash -c "$2" rabbitmq-expired server; then
+if $accepts && $bin/rabbitmq-expired server; then
   reason='the certificate has expired, so clients cannot open TLS connections'
   if grep -qsx 'listeners.tcp = none' /etc/rabbitmq/conf.d/*.conf; then
     printf '%s\n' 'cause: certificate-expired' "$reason" >&2
@@ -16,7 +14,7 @@ if $accepts && bash -c "$2" rabbitmq-expired server; then
   echo "$reason"
 fi
 # No tool can connect then. The open port shows that the nodes still are connected: a minority closes it.
-if $accepts && bash -c "$2" rabbitmq-expired node; then
+if $accepts && $bin/rabbitmq-expired node; then
   echo 'cause: certificate-expired' >&2
   exit 0
 fi
@@ -24,7 +22,7 @@ fi
 # A forgotten node has a cause of its own, and `start_app` would not help it.
 if [[ ! -e /run/brokers/waiting ]] &&
   { $accepts || { $bin/rabbitmq-health 127.0.0.1 4369 && ! $bin/rabbitmq-forgotten ask 2>/dev/null; }; } &&
-  output=$(LIMIT=25 $bin/rabbitmq-eval "$1($accepts, ${ONLY_EXIT_CODE:-false})." 2>/dev/null); then
+  output=$(LIMIT=25 $bin/rabbitmq-eval "$(<$bin/rabbitmq_takes_writes)($accepts, ${ONLY_EXIT_CODE:-false})." 2>/dev/null); then
   [[ ${output##*$'\n'} != true ]] || exec sed '$d' <<<"$output"
   sed '$d' <<<"$output" >&2
 else

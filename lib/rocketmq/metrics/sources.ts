@@ -2,7 +2,6 @@
 import { HostSpec } from '../../core/model/hosts/host';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/hosts/service';
 import { MetricsEndpoint } from '../../core/model/product/metrics';
-import { pythonScript } from '../../core/node/script';
 import { METRICS_PORT_NAME } from '../ports';
 
 /** A script that prints metrics, its action, and the time between two runs. */
@@ -41,7 +40,6 @@ export function endpointsOf(hosts: readonly HostSpec[]): readonly MetricsEndpoin
 export function withReports(server: ServiceSpec, reports: readonly ServerReport[]): ServiceSpec {
   return {
     ...server,
-    scripts: [...server.scripts, ...[...new Set(reports.map(([script]) => script))].map(pythonScript)],
     reports: reports.map(([script, action, everySeconds]) => ({
       command: [`${SCRIPTS_DIRECTORY}/${script}`, action],
       everySeconds,

@@ -30,12 +30,13 @@ export class GroupAccess {
     private readonly request: RequestFile,
   ) {}
 
-  /** Returns the group's request as JSON, without the values that only Terraform knows. Call it at synth. */
-  public renderRequest(): string {
-    return JSON.stringify(this.outline(), (_, value: unknown) => {
+  /** Returns the group's request without the values that only Terraform knows. Call it at synth. */
+  public describeGroup(): DeclaredGroup {
+    const text = JSON.stringify(this.outline(), (_, value: unknown) => {
       if (typeof value === 'string') return value.replace(TOKEN, UNKNOWN);
       return typeof value === 'number' && isUnresolved(value) ? undefined : value;
     });
+    return JSON.parse(text) as DeclaredGroup;
   }
 
   /**
@@ -62,7 +63,7 @@ export class GroupAccess {
     return new TerraformLocal(scope, 'access', Lazy.stringValue({ produce }));
   }
 
-  /** Leaves out what a roll-out delivers. */
+  /** Leaves out the files and secrets that a roll-out delivers. */
   private outline(): DeclaredGroup {
     const { operator: _, backup: __, hosts, ...group } = this.request.describe() as DeclaredGroup;
     return {
@@ -73,7 +74,6 @@ export class GroupAccess {
         services: host.services.map((service) => ({
           ...service,
           files: [],
-          scripts: [],
           secrets: [],
           otherStacks: undefined,
         })),

@@ -5,13 +5,15 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, write
 import { dirname, join } from 'node:path';
 import { ValidationError } from '../../core/model/errors';
 import { GroupSpec } from '../../core/model/hosts/host';
+import { ScriptSpec } from '../../core/model/hosts/service';
 import { hasExpression } from '../../core/model/options/unresolved';
 import { ISecret } from '../../core/model/secrets/secret';
 import { shortDigest } from '../../core/model/text/digest';
+import { digestOfArchive } from '../../core/node/archive';
 import { TOKEN } from '../../core/terraform/expressions/text';
 import { afterSynth } from '../../core/terraform/synth/synth-hook';
 import { AgentInput } from '../agent/input';
-import { DeclaredGroup, Marker, VALUE_VARIABLE } from '../agent/request';
+import { ARCHIVE_MARKER, DeclaredGroup, Marker, VALUE_VARIABLE } from '../agent/request';
 import { secretExpression } from './secrets';
 
 const FOLDER = 'requests';
@@ -33,6 +35,8 @@ interface RenderedRequest {
   readonly path: string;
   readonly text: string;
   readonly values: Variables;
+  /** The archives of scripts, by the names of their files. */
+  readonly archives: ReadonlyMap<string, readonly ScriptSpec[]>;
   readonly spec: unknown;
   /** Computed at its first use. */
   hostsDigest?: string;
@@ -90,9 +94,9 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     if (this.rendered === undefined) return;
     const path = join(directory, this.rendered.path);
     mkdirSync(dirname(path), { recursive: true });
-    // A running agent must not read half a file.
-    writeFileSync(`${path}.${process.pid}`, this.rendered.text);
-    renameSync(`${path}.${process.pid}`, path);
+    for (const [name, scripts] of this.rendered.archives)
+      writeAtomically(join(dirname(path), name), JSON.stringify(scripts));
+    writeAtomically(path, this.rendered.text);
     removeOldRequests(directory);
   }
 
@@ -114,7 +118,7 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     const stringify = (omitted?: string): string =>
       JSON.stringify(
         request,
-        (key, value: unknown) => (key === omitted ? undefined : (markers.markerOf(value) ?? value)),
+        (key, value: unknown) => (key === omitted ? undefined : (markers.markerOf(value, key) ?? value)),
         1,
       );
     const text = stringify();
@@ -134,10 +138,17 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
       values: Object.fromEntries(
         [...expressions].map(([value, number]) => [`${VALUE_VARIABLE}${number}`, value]),
       ),
+      archives: markers.archives,
       spec,
       preparing: context.preparing,
     };
   }
+}
+
+/** A running agent must not read half a file. */
+function writeAtomically(path: string, text: string): void {
+  writeFileSync(`${path}.${process.pid}`, text);
+  renameSync(`${path}.${process.pid}`, path);
 }
 
 function digestHosts(request: string): string {
@@ -156,9 +167,10 @@ export function removeOldRequests(directory: string): void {
   }
 }
 
-/** Replaces tokens by markers, and gives each distinct Terraform expression a number. */
+/** Replaces tokens and archives by markers, and gives each distinct Terraform expression a number. */
 class Markers {
   public readonly expressions = new Map<string, number>();
+  public readonly archives = new Map<string, readonly ScriptSpec[]>();
   private readonly parts = new Map<string, string | number>();
 
   public constructor(
@@ -167,7 +179,8 @@ class Markers {
   ) {}
 
   /** Returns undefined for a value without tokens. */
-  public markerOf(value: unknown): Marker | string | undefined {
+  public markerOf(value: unknown, key: string): Marker | string | undefined {
+    if (key === 'scripts' && Array.isArray(value)) return this.referTo(value as readonly ScriptSpec[]);
     if (typeof value !== 'string' && typeof value !== 'number') return undefined;
     if (this.secrets.has(String(value))) return { '@secret': [this.partOf(String(value))] };
     const pieces = String(value).split(TOKENS);
@@ -178,6 +191,14 @@ class Markers {
     if (typeof value === 'string' && parts.every((part) => typeof part === 'string')) return parts.join('');
     const kind = typeof value === 'number' ? '@number' : '@text';
     return { [kind]: parts.filter((part) => part !== '') };
+  }
+
+  private referTo(scripts: readonly ScriptSpec[]): Marker | undefined {
+    const digest = digestOfArchive(scripts);
+    if (digest === undefined) return undefined;
+    const name = `scripts-${digest}.json`;
+    this.archives.set(name, scripts);
+    return { [ARCHIVE_MARKER]: name };
   }
 
   private partOf(token: string): string | number {

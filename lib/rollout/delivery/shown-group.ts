@@ -12,6 +12,7 @@ import { describeJson } from '../../core/model/hosts/shown-parts';
 import { NamedSecret } from '../../core/model/secrets/secret';
 import { describeReference } from '../../core/model/secrets/secret-reference';
 import { shortDigest } from '../../core/model/text/digest';
+import { packScripts } from '../../core/node/archive';
 import { deliveredFiles, MANIFEST_PATH } from '../../core/node/bundle';
 import { ContainerSettings } from '../../core/node/container-options';
 import { effectiveUnitWithoutSettings } from '../../core/node/effective-unit';
@@ -64,7 +65,8 @@ export function renderGroupDiff(
       values: [
         ...renderContainerDiff(host, containerOf(host, service)),
         ...renderFilesDiff(host, service),
-        ...renderScriptsDiff(service.scripts),
+        // The last file of an archive has its digest.
+        ...renderScriptsDiff(packScripts(service.scripts).slice(-1)),
         ...[...secretsByEffect(service)].flatMap(([effect, all]) => renderSecretsDiff(context, effect, all)),
       ],
     })),

@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { Command } from '../../core/model/hosts/service';
-import { shProgram } from '../../core/node/program';
 import { AgentError } from '../agent/agent-error';
 import { lastLine } from '../agent/engine/engine';
+import { inlineScript } from '../agent/engine/inline-script';
 import { ContainerService } from '../agent/service/container-service';
+import { execSecretScript } from '../agent/service/own-scripts';
 import { RollOutIo } from '../rules/control';
 import { awaitHealthy } from '../rules/readiness';
 import { disrupt } from '../rules/safe-point';
@@ -92,7 +93,7 @@ async function whileSending(
   const sending = answerOf(sender, command);
   const ended = Promise.allSettled([sending]);
   try {
-    const awaitStart = shProgram('rollout-once-started', `${marks}.started`, '60');
+    const awaitStart = inlineScript('rollout-once-started', `${marks}.started`, '60');
     const { code } = await sender.engine.exec(sender.container, awaitStart);
     if (code !== 0) throw new AgentError('No message was confirmed within a minute, so nothing was killed.');
     await fault();
@@ -112,9 +113,11 @@ async function killAndRevive({ engine, container }: ContainerService, io: RollOu
   });
 }
 
-async function answerOf({ engine, container }: ContainerService, command: Command): Promise<string> {
-  const { code, stdout, stderr } = await engine.execSecret(container, command, LIMIT_SECONDS);
+async function answerOf(service: ContainerService, command: Command): Promise<string> {
+  const { code, stdout, stderr } = await execSecretScript(service, command, LIMIT_SECONDS);
   if (code !== 0)
-    throw new AgentError(`The drill failed in ${container}: ${lastLine(stderr) || `exit code ${code}`}`);
+    throw new AgentError(
+      `The drill failed in ${service.container}: ${lastLine(stderr) || `exit code ${code}`}`,
+    );
   return stdout;
 }

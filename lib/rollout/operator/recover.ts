@@ -11,6 +11,7 @@ import { Recovery } from '../../core/model/product/operator';
 import { findAccessProblem } from '../agent/access-problem';
 import { AgentError, problemOf } from '../agent/agent-error';
 import { listConfirmed } from '../agent/confirmed';
+import { execScript } from '../agent/service/own-scripts';
 import { requireOutput } from '../agent/service/service-command';
 import { RollOutIo } from '../rules/control';
 import { Deadline } from '../rules/deadline';
@@ -105,8 +106,9 @@ export class GroupRecovery {
     const step = steps.find((each) => each.host === host && each.service === service.name);
     if (step === undefined) return;
     this.io.print(`${host}: recovering`);
-    const output = await service.engine
-      .exec(service.container, [...this.recovery.command, step.action], { limitSeconds: STEP_SECONDS })
+    const output = await execScript(service, [...this.recovery.command, step.action], {
+      limitSeconds: STEP_SECONDS,
+    })
       .then(requireOutput)
       .catch((error: unknown) => {
         throw new AgentError(`${host}: ${problemOf(error)}\nRun the command again to continue.`);
@@ -164,9 +166,7 @@ export class GroupRecovery {
   private async askServer({ host, service }: PlacedService): Promise<ServerReport> {
     const server = { host, service: service.name };
     try {
-      const output = requireOutput(
-        await service.engine.exec(service.container, [...this.recovery.command, 'plan']),
-      );
+      const output = requireOutput(await execScript(service, [...this.recovery.command, 'plan']));
       const [action = '', ...effects] = output.split('\n');
       return action === '' ? server : { ...server, action, effects };
     } catch (error) {

@@ -1,4 +1,5 @@
 import { AgentError } from '../agent/agent-error';
+import { execSecretScript } from '../agent/service/own-scripts';
 import { RollOutIo } from '../rules/control';
 import { restart, restartHosts } from '../rules/restart';
 import { PlacedService, ReachedGroup } from './reached-group';
@@ -48,9 +49,7 @@ async function leadersOf({ declared, services }: ReachedGroup): Promise<readonly
   const command = hasOwn ? undefined : declared.operator?.leads;
   const answers = await Promise.all(
     services.map(async ({ service }) =>
-      command === undefined
-        ? service.leads()
-        : (await service.engine.execSecret(service.container, command)).code === 0,
+      command === undefined ? service.leads() : (await execSecretScript(service, command)).code === 0,
     ),
   );
   return services.filter((_, index) => answers[index]);

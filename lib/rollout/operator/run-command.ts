@@ -2,6 +2,7 @@ import { text } from 'node:stream/consumers';
 import { AgentError } from '../agent/agent-error';
 import { lastLine } from '../agent/engine/engine';
 import { IO } from '../agent/process/console';
+import { execScript } from '../agent/service/own-scripts';
 import { Lock } from '../lock/lock';
 import { RunOperation } from './operation';
 import { ReachedGroup } from './reached-group';
@@ -25,12 +26,13 @@ export async function runCommand(
     return;
   }
   const run = async (): Promise<void> => {
-    const { engine, container } = await group.findRunningService(commandService).catch((error: unknown) => {
+    const service = await group.findRunningService(commandService).catch((error: unknown) => {
       if (!(error instanceof AgentError)) throw error;
       throw new AgentError(`${error.message}\nTo see what helps: npx cdktf-brokers status ${stack}`);
     });
-    const { code, stdout, stderr } = await engine.exec(container, args, { input, limitSeconds });
-    if (code !== 0) throw new AgentError(lastLine(stderr) || `${container}: exit code ${code}. Try again.`);
+    const { code, stdout, stderr } = await execScript(service, args, { input, limitSeconds });
+    if (code !== 0)
+      throw new AgentError(lastLine(stderr) || `${service.container}: exit code ${code}. Try again.`);
     process.stdout.write(stdout);
   };
   const detail = `declarations of another stack in ${group.declared.name}`;

@@ -95,7 +95,6 @@ function isBehind({ isUnfinished = false, services }: HostFacts): boolean {
   return isUnfinished || services.some(({ differing = [] }) => differing.length > 0);
 }
 
-/** Leaves out the scripts of another release, which may take the same arguments for a change. */
 function checkChanges<Host extends DeclaredHost>(
   group: DeclaredGroup<Host>,
   facts: readonly HostFacts[],
@@ -104,8 +103,8 @@ function checkChanges<Host extends DeclaredHost>(
   const able = group.hosts.flatMap((host, index) =>
     host.services.flatMap((service) => {
       const found = facts[index]?.services.find(({ declared }) => declared.name === service.name);
-      const { state, hasOtherScripts = false, differing = [], drift } = found ?? {};
-      return state === 'running' && !hasOtherScripts ? { host, service, differing, drift } : [];
+      const { state, differing = [], drift } = found ?? {};
+      return state === 'running' ? { host, service, differing, drift } : [];
     }),
   );
   const servers = able.filter(({ service }) => group.checkCommand && service.name === group.commandService);

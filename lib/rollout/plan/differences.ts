@@ -1,8 +1,7 @@
 /** Decides what a plan says about a group, and which steps it repeats. */
-import { SCRIPTS_DIRECTORY } from '../../core/model/hosts/service';
-import { abbreviate } from '../../core/model/text/abbreviated-list';
 import { HOSTS_PATH } from '../../core/node/bundle';
 import { describeNarrowedUsers } from '../../migrations/narrowed-users';
+import { ALL_SCRIPTS } from '../agent/files/checksums';
 import { Drift, locateDrift, mergeDrift, parseDrift } from '../agent/health/drift-lines';
 import { describeKeptValue, listDifferences } from '../agent/health/drift-text';
 import { describeGuardProblem } from '../agent/health/guard-problem';
@@ -19,7 +18,6 @@ import { PlanResult } from './result';
 const MAX_LINES = 30;
 /** The warning shares the last screen with the diff. */
 const MAX_REJECTION_LINES = 9;
-const MAX_SCRIPTS = 3;
 const EFFECTS = {
   none: '',
   reload: '; reverting it reloads the service',
@@ -139,7 +137,7 @@ export function describeDrift(drift: Partial<Drift>, rejections: readonly string
 export function canCompare(group: PlanContext['group'], service: ServiceFacts): boolean {
   const { declared, state, differing = [] } = service;
   if (group.driftCommand === undefined || declared.name !== group.commandService) return false;
-  return state === 'running' && !differing.some(isScript);
+  return state === 'running' && !differing.includes(ALL_SCRIPTS);
 }
 
 /** Names the hosts of a reason only if others do not give it. */
@@ -232,9 +230,7 @@ function describeFiles(
   const files = mergeByHost(found);
   if (isChanged) return files;
   const scripts = services.flatMap(({ host, differing = [] }) =>
-    differing.some(isScript)
-      ? `${host}: scripts differ from the code: ${abbreviate(differing.filter(isScript), MAX_SCRIPTS)}`
-      : [],
+    differing.includes(ALL_SCRIPTS) ? `${host}: scripts differ from the code` : [],
   );
   const ofMachines = hosts.flatMap(({ name, differing = [], services: own }) =>
     own.every(({ state }) => state === 'missing')
@@ -271,10 +267,6 @@ function describeUnchecked(
 function isMissing({ machine, services, unreachable }: HostFacts): boolean {
   if (unreachable !== undefined || machine === 'stopped') return false;
   return services.every(({ state, data }) => state === 'missing' && data?.stored === undefined);
-}
-
-function isScript(path: string): boolean {
-  return path.startsWith(`${SCRIPTS_DIRECTORY}/`);
 }
 
 /** Indents the lines, which keeps Terraform from wrapping them. Names on a server may have any character. */

@@ -1,8 +1,8 @@
 /** What a plan finds on the hosts of a group, and the script that collects it in a container. */
 import { omitUndefined } from '../../core/model/options/options';
 import { feed } from '../agent/engine/engine';
-import { digestOfText, findDiffering, listValues } from '../agent/files/checksums';
-import { fileCopies, scriptCopies } from '../agent/files/declared-copies';
+import { findDiffering, findDifferingScripts, listValues, sumOfScripts } from '../agent/files/checksums';
+import { fileCopies } from '../agent/files/declared-copies';
 import { GuardProblem } from '../agent/health/guard-problem';
 import { DeclaredGroup, DeclaredService } from '../agent/request';
 import { cutsOffPlainClients } from '../agent/service/plain-clients';
@@ -20,10 +20,8 @@ export interface ServiceFacts {
   readonly state: (typeof STATES)[number];
   /** Whether a roll-out has delivered files or drained it, and then ended. @default false */
   readonly isUnapplied?: boolean;
-  /** Paths of the delivered files and scripts that are not as declared. @default none */
+  /** Paths of the delivered files that are not as declared, and `ALL_SCRIPTS`. @default none */
   readonly differing?: readonly string[];
-  /** Whether it has another version of a declared script, e.g. that of an earlier release. @default false */
-  readonly hasOtherScripts?: boolean;
   /** Paths of the installed files that are not as delivered. @default none */
   readonly edited?: readonly string[];
   /** How the server differs from its declarations. @default they were not compared */
@@ -58,15 +56,14 @@ export interface HostFacts {
 /** Returns the arguments and the standard input of `INSPECT_SCRIPT` for a service. */
 export function describeInspection(
   { driftCommand, commandService }: DeclaredGroup,
-  { name, scripts, otherStacks }: DeclaredService,
+  service: DeclaredService,
   comparesDeclarations: boolean,
 ): { readonly args: readonly string[]; readonly input: string } {
-  if (!comparesDeclarations || driftCommand === undefined || name !== commandService)
+  if (!comparesDeclarations || driftCommand === undefined || service.name !== commandService)
     return { args: [], input: '' };
-  const { wrapper = [], input = '' } = otherStacks ?? {};
+  const { wrapper = [], input = '' } = service.otherStacks ?? {};
   const args = [
-    scripts.map((script) => script.name).join(' '),
-    digestOfText(scripts.map(({ text }) => text).join('')),
+    sumOfScripts(service),
     ...feed(input, ['timeout', String(DRIFT_SECONDS), ...wrapper, ...driftCommand]),
   ];
   return { args, input };
@@ -77,14 +74,12 @@ export function parseService(declared: DeclaredService, output: string): Service
   const state = STATES.find((each) => each === listValues(output, 'state').at(-1)) ?? 'stopped';
   if (state !== 'running') return { declared, state };
   const lines = output.split('\n');
-  const scripts = findDiffering(scriptCopies(declared), output);
   const present = listValues(output, 'sum').map((line) => line.slice(line.indexOf(' ') + 1));
   return {
     declared,
     state,
     isUnapplied: lines.includes('unapplied'),
-    differing: [...findDiffering(fileCopies(declared), output), ...scripts],
-    hasOtherScripts: scripts.some((path) => present.includes(path)),
+    differing: [...findDiffering(fileCopies(declared), output), ...findDifferingScripts(declared, output)],
     edited: listValues(output, 'edited'),
     ...(cutsOffPlainClients(declared, present) && { cutsOffPlainClients: true }),
     ...(output.includes('\nearlier-lock ') && { earlierLocks: listValues(output, 'earlier-lock') }),

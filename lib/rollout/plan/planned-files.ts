@@ -8,7 +8,7 @@ const MAX_COMPRESSED_BYTES = 256 * 1024;
 const JSON_STRING = /("[^"\\]*(?:\\.[^"\\]*)*")/;
 
 /**
- * Returns the standard input of `rollout-stage-planned.sh`, or undefined if it is too large.
+ * Returns the standard input of `stage-planned.sh`, or undefined if it is too large.
  * A file with an unknown value counts as unchanged, unless it is JSON, whose readers skip such values.
  * @param differing the paths of the delivered files that are known to differ
  */

@@ -3,24 +3,18 @@
  *
  * A plan sends no secret: the new files are rendered with those that the host has. So only the deploy can
  * check new certificates, secrets and images, values that Terraform computes, a new instance type or disk
- * size, the first declarations of a stack, and changes that come with the scripts of another release.
+ * size, and the first declarations of a stack.
  */
-import { Command } from '../../core/model/hosts/service';
+import { Command, SCRIPTS_DIRECTORY } from '../../core/model/hosts/service';
 import { ContainerSettings, differingSettings, SETTINGS_LABEL } from '../../core/node/container-options';
-import { shProgram } from '../../core/node/program';
-import { nodeScript } from '../../core/node/script';
 import { AgentError } from '../agent/agent-error';
 import { CommandResult } from '../agent/engine/engine';
 import { execAll } from '../agent/engine/exec-all';
 import { KeptValue, parseDrift } from '../agent/health/drift-lines';
 import { DeclaredGroup, DeclaredService, UNKNOWN } from '../agent/request';
-import {
-  chooseChecks,
-  mayChangeImage,
-  requiresRestart,
-  UNSUPPORTED_CODES,
-} from '../agent/service/change-checks';
+import { chooseChecks, mayChangeImage, requiresRestart } from '../agent/service/change-checks';
 import { findDefaultUpgrade } from '../agent/service/default-version';
+import { execScript } from '../agent/service/own-scripts';
 import { Container, describeFailure } from '../agent/service/service-command';
 import { HOST_SECONDS } from './facts';
 import { packPlannedFiles } from './planned-files';
@@ -66,33 +60,27 @@ export function hasChecks({ operations: { check, upgrade, fits, lostByRestart } 
 /** @throws AgentError if the container does not answer */
 export async function checkChange(
   group: Pick<DeclaredGroup, 'name' | 'stack' | 'checkCommand'>,
-  { engine, container, declared }: Container,
+  service: Container,
   change: PlannedChange,
 ): Promise<CheckedChange> {
+  const { engine, container, declared } = service;
   const label = await engine.inspect(container, `{{index .Config.Labels "${SETTINGS_LABEL}"}}`);
   if (label === undefined) throw new AgentError(`container ${container} has stopped`);
   const settings = listChangedSettings(label, declared.settings);
   const { host } = change;
-  const upgrade = mayChangeImage(settings)
-    ? await findDefaultUpgrade({ engine, container, declared })
-    : undefined;
+  const upgrade = mayChangeImage(settings) ? await findDefaultUpgrade(service) : undefined;
   if (upgrade !== undefined) return { host, ofService: [upgrade] };
   const checks = listChecks(group, declared, change, settings);
   if (checks.length === 0) return { host };
   const input = packPlannedFiles(declared, change.differing);
   if (input === undefined) return { host, problem: 'its new files are too large for a plan' };
-  const stage = shProgram(
-    'rollout-stage-planned',
-    nodeScript('rollout-check-staged').text,
+  const stage = [
+    `${SCRIPTS_DIRECTORY}/stage-planned`,
     `${CHECK_SECONDS}`,
-  );
-  const results = await execAll(
-    engine,
-    container,
-    [...checks.map(([, command]) => command), ['true']],
-    HOST_SECONDS,
-    input,
-    [...stage, ...(declared.otherStacks?.wrapper ?? [])],
+    ...(declared.otherStacks?.wrapper ?? []),
+  ];
+  const results = await execAll([...checks.map(([, command]) => command), ['true']], (command) =>
+    execScript(service, [...stage, ...command], { limitSeconds: HOST_SECONDS, input }),
   );
   // A command that has not ended shares its result with the last one.
   const answers = checks.flatMap(([name], index) => {
@@ -115,7 +103,7 @@ export async function checkChange(
 }
 
 function isAnswer({ code, stderr }: CommandResult): boolean {
-  return (code <= MAX_REJECTION_CODE && !CRASH.test(stderr)) || UNSUPPORTED_CODES.includes(code);
+  return code <= MAX_REJECTION_CODE && !CRASH.test(stderr);
 }
 
 /** An unknown setting counts as unchanged. An unknown image changes with the version in the environment. */

@@ -1,9 +1,20 @@
 #!/bin/bash
-# valkey-node ready [--wait SECONDS] [--explain] [--without HOST]...
-# valkey-node may-stop | leads | before-stop | stopping | describe | leave HOST...
-# valkey-node fits [PRIMARY_NAME] | lost-by-restart | accept-loss [--confirm]
-# Answers a roll-out for the server or the sentinel of this container. A failure prints one line on standard error.
+# valkey-node ACTION [ARGUMENT...]
+# The entry point of deploys, plans and commands. A failure prints one line on standard error.
+# These actions concern the server or the sentinel of this container, and are in this script:
+#   ready [--wait SECONDS] [--explain] [--without HOST]...
+#   may-stop | leads | before-stop | stopping | describe | leave HOST...
+#   fits [PRIMARY_NAME] | lost-by-restart | accept-loss [--confirm]
 set -euo pipefail
+
+# The other actions have a script of their own, which describes them.
+case ${1:-} in
+  remember | restart-cause | reload | joined | drift | repair) exec /opt/brokers/bin/valkey-declared "$@" ;;
+  check) exec /opt/brokers/bin/valkey-trial "${@:2}" ;;
+  progress | takes-writes | warnings | recovery | drill) exec "/opt/brokers/bin/valkey-$1" "${@:2}" ;;
+  cli) exec /opt/brokers/bin/valkey-drill "$@" ;;
+  status) exec /opt/brokers/bin/node-status "${@:2}" ;;
+esac
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
 # shellcheck source=lib/valkey/node/valkey-kept.sh

@@ -149,7 +149,7 @@ export class InstanceMachines {
   private async waitUntilServing(name: string, seconds: number): Promise<void> {
     const [container, command] = name.includes('proxy')
       ? ['proxy', 'proxy-ready']
-      : ['rabbitmq', 'rabbitmq-ready'];
+      : ['rabbitmq', 'rabbitmq-node ready'];
     await eventually(`${name} serves`, seconds, async () => {
       const { code, output } = await this.machine(name).exec(
         `docker exec ${container} /opt/brokers/bin/${command}`,

@@ -38,9 +38,11 @@ export function declareGroups(platformName: 'ECS' | 'shared ECS', hasProxies = f
   new brokers.Backup(stack, 'backup', { of: clusters, to: brokers.Backup.oss('acme-backups') });
   const folder = mkdtempSync(join(tmpdir(), 'inspection-'));
   synthWithRequests(stack, folder);
-  const requests = readdirSync(join(folder, 'requests')).map((name) =>
-    readRequest({ [INPUT_VARIABLE]: JSON.stringify({ request: join(folder, 'requests', name) }) }, false),
-  );
+  const requests = readdirSync(join(folder, 'requests'))
+    .filter((name) => !name.startsWith('scripts-'))
+    .map((name) =>
+      readRequest({ [INPUT_VARIABLE]: JSON.stringify({ request: join(folder, 'requests', name) }) }, false),
+    );
   rmSync(folder, { recursive: true });
   return requests.filter((request) => 'hosts' in request) as Group[];
 }

@@ -1,9 +1,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Execution } from '../../../lib/alicloud/agent/api/cloud-assistant';
+import { LIBRARY_FOLDER } from '../../../lib/core/folder';
 import { MachineAgentService } from '../../../lib/machine/agent/machine';
-import { listComparable, sumOf } from '../../../lib/rollout/agent/files/checksums';
-import { fileCopies, scriptCopies } from '../../../lib/rollout/agent/files/declared-copies';
 import { LocalAssistant } from './local-assistant';
 
 /** In a container, the stub of `timeout` answers in place of each product's command. */
@@ -14,12 +13,13 @@ const PROGRAMS = {
   'machine/docker': `[ "$1" != image ] || exit 0
     [ "$MACHINE" != "$STOPPED" ] || exit 1
     [ "$1" = exec ] || exec echo now sha256:1 app:1
-    case $* in *largest*) exec echo '{ "largest": [] }' ;; esac
-    CONTAINER=$2 PATH=$BOX/container:$PATH exec sh -ac "$5"`,
-  'container/sha256sum': `[ $# = 0 ] || exec cat "$BOX/$MACHINE/$CONTAINER.service"
-    PATH=\${PATH#*:} exec sha256sum`,
+    case $* in *-node\\ backlogs*) exec echo '{ "largest": [] }' ;; esac
+    until [ "\${1%status}" != "$1" ]; do shift; done
+    shift
+    PATH=$BOX/container:$PATH exec sh -a ${join(LIBRARY_FOLDER, 'core/node/node-status.sh')} "$@"`,
   'container/timeout': `echo "$name" >>"$BOX/questions"
     case $name in
+      files) echo "$3" ;;
       ready) [ -z "$STOPPED" ] || ! echo "misses $STOPPED" >&2 ;;
       drift) echo queue a is missing ;;
       singleReplicas) echo {} ;;
@@ -40,15 +40,9 @@ export class StubMachines extends LocalAssistant {
     this.write('questions', '');
   }
 
-  /** Gives an instance the units and the declared files of `services`. */
+  /** Gives an instance the units of `services`. */
   public install(id: string, services: readonly MachineAgentService[]): void {
-    for (const service of services) {
-      const copies = listComparable([...fileCopies(service), ...scriptCopies(service)]);
-      this.write(
-        `${id}/${service.container ?? service.name}.service`,
-        copies.map(({ to, text }) => `${sumOf(to, text)}\n`).join(''),
-      );
-    }
+    for (const { container, name } of services) this.write(`${id}/${container ?? name}.service`, '');
   }
 
   /** Counts the containers that have run a question. */

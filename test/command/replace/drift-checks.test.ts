@@ -62,7 +62,7 @@ it.each<[string, Situation, RegExp]>([
   [ROTATE, LOST, /left as it is:\n.*maxmemory is 2/],
   [ROTATE, { drift: 'password\tuser boss' }, /rotated/],
   ['rotate user-passwords', { drift: 'password\tuser app' }, /rotated/],
-  [ROTATE, { differing: ['/opt/brokers/bin/valkey-node'] }, /Warning: .* could not be compared/],
+  [ROTATE, { differing: ['scripts'] }, /Warning: .* could not be compared/],
   ['replace cache-1', { drift: 'hz is 5' }, /replaced and healthy/],
   ['replace cache-2', { drift: MEMBERS }, /is reverted.*\n.*counts 5 sentinels/],
   ['replace cache-2', { drift: LOCKED }, /left as it is:\n.*user leaked was deleted/],

@@ -7,8 +7,10 @@ import {
   HaproxyListener,
   HaproxyPair,
   Images,
+  KafkaCluster,
   RabbitMqCluster,
   RabbitMqVersion,
+  RocketMqCluster,
   Secret,
   ValkeyReplication,
   ZooKeeperEnsemble,
@@ -48,6 +50,18 @@ const PRODUCTS = {
     for (const user of USERS)
       cluster.addUser(user, { password, permissions: [{ write: '.*', read: '^orders$' }] });
     return pairBefore(stack, common, HaproxyListener.amqp(cluster));
+  },
+  kafka: (stack, common, password) => {
+    const cluster = new KafkaCluster(stack, 'kafka', common);
+    cluster.addTopic('orders');
+    for (const user of USERS) cluster.addUser(user, { password });
+    return cluster.bootstrapServers.join();
+  },
+  rocketmq: (stack, common, password) => {
+    const cluster = new RocketMqCluster(stack, 'rocketmq', { ...common, groups: 1 });
+    cluster.addTopic('orders');
+    for (const user of USERS) cluster.addUser(user, { password });
+    return cluster.nodes[0]?.address ?? '';
   },
   zookeeper: (stack, common, password) => {
     const ensemble = new ZooKeeperEnsemble(stack, 'zookeeper', common);

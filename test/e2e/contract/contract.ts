@@ -136,8 +136,14 @@ function servingSteps(life: LifeCycle): void {
 
   step('presents a certificate that verifies at every endpoint of connect --tls', async () => {
     const { cluster } = life;
-    const { stdout } = await cluster.brokers('connect', cluster.group, '--user=app', '--as=env', '--tls');
-    expect(stdout).toContain('_CA_FILE=ca.pem');
+    const { stdout, output } = await cluster.brokers(
+      'connect',
+      cluster.group,
+      '--user=app',
+      '--as=env',
+      '--tls',
+    );
+    expect(stdout, output).toContain('_CA_FILE=ca.pem');
     const endpoints = [...stdout.matchAll(/(\d+(?:\.\d+){3}):(\d+)/g)];
     const names = endpoints.map(([, address = '', port]) => cluster.pairs.shownAt([address], [Number(port)]));
     expect([...new Set((await Promise.all(names)).flat())]).toEqual(['first']);

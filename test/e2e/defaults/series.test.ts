@@ -69,7 +69,7 @@ describe.each(['4.3', '4.0', '3.10'])('RabbitMQ %s', (series) => {
     await cluster.rabbitmqctl('set_permissions', '--vhost=older', 'administrator', '.*', '.*', '.*');
     await cluster.declare('first', 'older', { 'x-queue-type': 'quorum' });
     expect(await cluster.publish('first', 13, 'older')).toBe(13);
-    const drift = await cluster.evaluate('os:cmd("/opt/brokers/bin/rabbitmq-drift").');
+    const drift = await cluster.evaluate('os:cmd("/opt/brokers/bin/rabbitmq-node drift").');
     expect(drift.includes('a generated policy of vhost older is missing')).toBe(series !== '3.10');
     await cluster.run('docker', 'exec', cluster.host(1), '/opt/brokers/bin/rabbitmq-node', 'safe-policies');
     await pause(COMPARED_MILLISECONDS);
@@ -160,7 +160,7 @@ describe.each(['4.3', '4.0', '3.10'])('RabbitMQ %s', (series) => {
   });
 
   it('reports no drift for the generated policies, and maintains them after a restart', async () => {
-    expect(await cluster.evaluate('os:cmd("/opt/brokers/bin/rabbitmq-drift").')).toBe('[]');
+    expect(await cluster.evaluate('os:cmd("/opt/brokers/bin/rabbitmq-node drift").')).toBe('[]');
     await cluster.run('docker', 'restart', cluster.host(1));
     const watcher = (): Promise<string> => cluster.evaluate('is_pid(whereis(rabbitmq_safe_policies)).');
     await expect.poll(watcher, { ...SOON, timeout: 180_000 }).toBe('true');

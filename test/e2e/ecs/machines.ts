@@ -119,7 +119,9 @@ export function describeMachines(prod: () => EcsProd): void {
         arguments: { 'x-queue-type': 'stream' },
       });
       const answers = await Promise.all(
-        BROKERS.map((name) => machine(name).exec('docker exec rabbitmq /opt/brokers/bin/rabbitmq-ready')),
+        BROKERS.map((name) =>
+          machine(name).exec('docker exec rabbitmq /opt/brokers/bin/rabbitmq-node ready'),
+        ),
       );
       await all(`iptables -w -D ${rule}`);
       const told = answers.filter(({ code }) => code !== 0).map(({ output }) => output.trim());

@@ -46,8 +46,8 @@ export const OPERATIONS: readonly Operation[] = [
     before: pushOwnImage,
     kills: [
       [
-        { where: 'in a step', when: ran('rabbitmq-drain') },
-        { where: 'between two steps', when: ran('rabbitmq-may-stop', 2) },
+        { where: 'in a step', when: ran('rabbitmq-node drain') },
+        { where: 'between two steps', when: ran('rabbitmq-node may-stop', 2) },
       ],
     ],
   },

@@ -22,7 +22,7 @@ const CLUSTER_ID = /# rollout-cluster-id\nset -- (inspect|store|record) (\S+) \S
 /** Extracts the entry from a command that takes or renews the lock. */
 const LOCK_ENTRY = /# machine-lock\nset -- exchange \d+ \S+ \W*([\w+/=-]+)/;
 /** Extracts the word that separates the answers of a status query, and the digest of the declared files. */
-const STATUS_QUERY = /set -- ([\da-f-]{36})\n.*\ncompare_files (\w+)/s;
+const STATUS_QUERY = /status ([\da-f-]{36}) .*?compare-files (\w+)/s;
 const GZIP_IN_BASE64 = /\bH4sI[\w+/=]+/;
 
 /** A rule that fails the events that match it. */

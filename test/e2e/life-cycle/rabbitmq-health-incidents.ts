@@ -101,12 +101,12 @@ export function declareHealthIncidentSteps(life: LifeCycle): void {
     const { cluster } = life;
     await cluster.underTraffic('an interrupted roll-out', async () => {
       // A roll-out does this right before it stops a host.
-      const drain = 'echo restart rabbitmq >>/run/brokers/unapplied && /opt/brokers/bin/rabbitmq-drain';
+      const drain = 'echo restart rabbitmq >>/run/brokers/unapplied && /opt/brokers/bin/rabbitmq-node drain';
       await must('docker', 'exec', host(2), 'sh', '-c', drain);
       await must('docker', 'exec', host(3), 'touch', `${DATA}/rejoining`);
-      await expect(must('docker', 'exec', host(2), '/opt/brokers/bin/rabbitmq-may-stop')).rejects.toThrow(
-        `${host(3)} had lost its data`,
-      );
+      await expect(
+        must('docker', 'exec', host(2), '/opt/brokers/bin/rabbitmq-node', 'may-stop'),
+      ).rejects.toThrow(`${host(3)} had lost its data`);
       await must('docker', 'exec', host(3), 'rm', `${DATA}/rejoining`);
       expect(await cluster.outputOf({ users: ['app', 'late'] })).toContain(`${host(2)}: restarting`);
     });

@@ -47,7 +47,7 @@ export function keptPluginStep(life: LifeCycle): void {
 
     await must('docker', 'restart', '--time=60', first);
     await eventually('the restarted broker', 180, () =>
-      must('docker', 'exec', first, '/opt/brokers/bin/rabbitmq-ready'),
+      must('docker', 'exec', first, '/opt/brokers/bin/rabbitmq-node', 'ready'),
     );
     expect(await cluster.outputOf({ users: ['app', 'unrelated'] })).toContain('used by shovel rescue');
     await must('docker', 'rm', '--force', second);

@@ -192,9 +192,9 @@ export function declareMemberSteps(life: LifeCycle): void {
 
       // To the first host, the last now looks like a node that was joined by hand.
       await inHost(1, 'sed', '-i', '$d', '/etc/brokers/cluster');
-      await inHost(1, `${BIN}/rabbitmq-ready`);
-      expect(await inHost(1, `${BIN}/rabbitmq-drift`)).toContain(`has the member ${host(5)}, which`);
-      expect(await inHost(1, `${BIN}/rabbitmq-repair`)).toContain(`${host(5)} has left the cluster`);
+      await inHost(1, `${BIN}/rabbitmq-node`, 'ready');
+      expect(await inHost(1, `${BIN}/rabbitmq-node`, 'drift')).toContain(`has the member ${host(5)}, which`);
+      expect(await inHost(1, `${BIN}/rabbitmq-node`, 'repair')).toContain(`${host(5)} has left the cluster`);
       expect(await countMembers('orders')).toBe(4);
 
       await retryKilledShrink({});

@@ -103,7 +103,7 @@ function narrowQueueStep(): void {
     const suspend =
       'ok = sys:suspend(ra_log_wal), {ok, _} = timer:apply_after(6000, sys, resume, [ra_log_wal])';
     await evaluate(leader, `${suspend}, ok.`);
-    await must('docker', 'exec', leader, `${BIN}/rabbitmq-joined`);
+    await must('docker', 'exec', leader, `${BIN}/rabbitmq-node`, 'joined');
     expect(membersOf(await queue('narrow'))).toHaveLength(3);
     await change('DELETE', 'queues/%2F/narrow');
   });

@@ -5,7 +5,6 @@ import { tcpPort } from '../../../lib/core/model/network/ports';
 import { Product } from '../../../lib/core/model/product/product';
 import { SoftwareVersion } from '../../../lib/core/model/product/software-version';
 import { ISecret, secretPlaceholder } from '../../../lib/core/model/secrets/secret';
-import { nodeScript } from '../../../lib/core/node/script';
 import { ServerGroup, ServerGroupProps } from '../../../lib/core/server-group';
 
 /** The images of the two services, which the tests build themselves. */
@@ -177,7 +176,6 @@ done
     stopTimeoutSeconds: 10,
     files: [file],
     scripts: [
-      nodeScript('install-files'),
       { name: `${name}-entrypoint`, text: entryPoint },
       { name: `${name}-ready`, text: ready },
     ],

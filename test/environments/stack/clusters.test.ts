@@ -90,7 +90,11 @@ it("a cluster has the product's defaults, and the image of its series", () => {
     ...NETWORK,
     clusters: { new: rabbitmq, old: { ...rabbitmq, slot: 2, version: '3.10' } },
   });
-  const parts = [/brokers\/rabbitmq:4\.3-/, /brokers\/rabbitmq:3\.10-/, /(?<!ERL_MAX_PORTS=|\$_,)65536/];
+  const parts = [
+    /brokers\/rabbitmq:4\.3-/,
+    /brokers\/rabbitmq:3\.10-/,
+    /(?:nofile|openFiles|OPEN_FILES)\W+65536/,
+  ];
   expect(parts.map((part) => part.test(text))).toEqual([true, true, false]);
 });
 

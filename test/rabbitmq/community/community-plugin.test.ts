@@ -139,7 +139,7 @@ describe('brokers with a community plugin', () => {
       plugins: [CommunityPlugin.inImage('a')],
     });
     expect(agentService(resourcesOf(s), 'orders-2').operations.reload?.join(' ')).toMatch(
-      /warren-if-active \S+rabbitmq-community reload \S+rabbitmq-reload$/,
+      /warren-if-active \S+rabbitmq-community reload \S+rabbitmq-node reload$/,
     );
   });
 });

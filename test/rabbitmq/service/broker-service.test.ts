@@ -1,5 +1,6 @@
 import { TerraformStack, Testing } from 'cdktf';
 import { commandsOf, SCRIPTS_DIRECTORY } from '../../../lib/core/model/hosts/service';
+import { packScripts } from '../../../lib/core/node/archive';
 import { deliveredFiles } from '../../../lib/core/node/bundle';
 import { Secret } from '../../../lib/core/secret';
 import { RabbitMqCluster } from '../../../lib/rabbitmq/cluster';
@@ -25,13 +26,13 @@ cluster.addUser('app', { password: Secret.generate(stack, 'app') });
 describe('a broker as a service', () => {
   const { operations, scripts, command, healthCheck } = platform.service(0);
   const { joinedCommand, leaveCommand, settleCommand } = platform.group;
-  const installed = scripts.map(({ name }) => name);
+  const installed = packScripts(scripts).map(({ name }) => name);
 
   it('installs every script that one of its commands runs', () => {
     const ofGroup = [joinedCommand, leaveCommand, settleCommand].map((each) => each ?? []);
     const commands = [command, healthCheck.command, ...commandsOf(operations), ...ofGroup];
     const run = findScriptNames(commands.flat().join(' '), FULL_PATH);
-    expect(run).toContain('rabbitmq-drain');
+    expect(run).toContain('rabbitmq-node');
     expect(installed).toEqual(expect.arrayContaining(run));
   });
 
@@ -49,9 +50,9 @@ describe('a broker as a service', () => {
   });
 
   it('checks before it stops, drains, and spreads leaders over the nodes at the end', () => {
-    expect(operations.mayStop).toEqual(['/opt/brokers/bin/rabbitmq-may-stop']);
-    expect(operations.beforeStop).toEqual(['/opt/brokers/bin/rabbitmq-drain']);
-    expect(settleCommand).toEqual(['/opt/brokers/bin/rabbitmq-settle']);
+    expect(operations.mayStop).toEqual(['/opt/brokers/bin/rabbitmq-node', 'may-stop']);
+    expect(operations.beforeStop).toEqual(['/opt/brokers/bin/rabbitmq-node', 'drain']);
+    expect(settleCommand).toEqual(['/opt/brokers/bin/rabbitmq-node', 'settle']);
   });
 
   it('restarts for a changed cookie, and leaves passwords to the files that contain them', () => {

@@ -46,7 +46,7 @@ describe('settings', () => {
     });
     const { files, secrets } = platform.service(1);
     const name = secrets.find(({ secret }) => secret === SECRET)?.name;
-    expect(files.find(({ path }) => path === SETTINGS)).toEqual({
+    expect(files.find(({ path }) => path === SETTINGS)).toMatchObject({
       path: SETTINGS,
       mode: '0400',
       owner: 'rabbitmq',

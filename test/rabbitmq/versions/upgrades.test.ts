@@ -60,7 +60,7 @@ function argumentsOf(to: string): readonly string[] {
     secrets: [],
     ports: [],
   };
-  return brokerService('orders-1', broker).operations.upgrade?.slice(1) ?? [];
+  return brokerService('orders-1', broker).operations.upgrade?.slice(2) ?? [];
 }
 
 /**

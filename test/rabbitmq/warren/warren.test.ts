@@ -80,14 +80,12 @@ describe('a Warren with independent stores', () => {
           ...hosts.map(({ services }) => services[0]?.operations.ready),
         ]
           .flatMap((command) => command ?? [])
-          .flatMap((word) => /rabbitmq-(?:ready|joined|leave)$/.exec(word)?.[0] ?? []),
+          .flatMap((word) => /^(?:ready|joined|leave)$/.exec(word)?.[0] ?? []),
       );
     const s = stack();
     new RabbitMqCluster(s, 'orders', { platform: platformIn(s), hosts: 3, version: RabbitMqVersion.V4_3 });
-    const ready = ['rabbitmq-ready', 'rabbitmq-ready'];
-    expect(commands(resourcesOf(s))).toEqual([
-      ['rabbitmq-joined', 'rabbitmq-leave', ...ready, 'rabbitmq-ready'],
-    ]);
+    const ready = ['ready', 'ready'];
+    expect(commands(resourcesOf(s))).toEqual([['joined', 'leave', ...ready, 'ready']]);
     expect(commands(resources())).toEqual([ready]);
   });
 
@@ -227,16 +225,18 @@ describe('a Warren whose store moves', () => {
     ]);
     expect(operations.ready).toEqual([
       '/opt/brokers/bin/warren-if-active',
-      '/opt/brokers/bin/rabbitmq-ready',
+      '/opt/brokers/bin/rabbitmq-node',
+      'ready',
     ]);
   });
 
   it('asks about an upgrade where the broker is, which is changed last', () => {
     for (const host of ['orders-1', 'orders-2']) {
       const { upgrade, leads } = agentService(found, host).operations;
-      expect(upgrade?.slice(0, 3)).toEqual([
+      expect(upgrade?.slice(0, 4)).toEqual([
         '/opt/brokers/bin/warren-if-active',
-        '/opt/brokers/bin/rabbitmq-upgrade-check',
+        '/opt/brokers/bin/rabbitmq-node',
+        'upgrade-check',
         '4.3',
       ]);
       expect(leads).toEqual(['test', '-e', '/run/brokers/holds-store']);

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { shProgram } from '../../../lib/core/node/program';
 import { deployCluster, recoveryOf } from '../../../lib/rollout/agent/cluster-deploy';
+import { inlineScript } from '../../../lib/rollout/agent/engine/inline-script';
 import { CLUSTER_ID_SCRIPT, DataFolder } from '../../../lib/rollout/agent/files/data-folder';
 import { ClusterInput, INPUT_VARIABLE } from '../../../lib/rollout/agent/input';
 import { DeclaredGroup } from '../../../lib/rollout/agent/request';
@@ -24,7 +24,7 @@ const idOf = (host: string): string =>
   readFileSync(pathOf(host, 'data/cluster-id'), 'utf8').split('\n')[0] ?? '';
 
 function script(host: string, action: string, ...args: readonly string[]) {
-  const [program = '', ...words] = shProgram(
+  const [program = '', ...words] = inlineScript(
     CLUSTER_ID_SCRIPT,
     action,
     pathOf(host, 'data'),

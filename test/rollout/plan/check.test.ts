@@ -56,7 +56,7 @@ describe('the check of a group in a plan', () => {
       'mq-1 mq-2 mq-3',
     ],
     ['a host is down', true, createHost({ state: 'stopped' }), 'mq-2 mq-3'],
-    ['a host has other scripts', true, createHost({ hasOtherScripts: true }), 'mq-2 mq-3'],
+    ['a host has other scripts', true, createHost({ differing: ['scripts'] }), 'mq-1 mq-2 mq-3'],
   ])('chooses the hosts that check a change when %s', async (_, isChanged, first, expected) => {
     const asked: string[] = [];
     const { unchecked } = await checkGroup(

@@ -55,7 +55,7 @@ describe('what a plan says of its hosts', () => {
 
   it.each<[string, Host]>([
     [RESTART, createHost({ differing: [CONFIGURATION.deliveredTo] })],
-    ['scripts differ from the code: /opt/brokers/bin/a', createHost({ differing: ['/opt/brokers/bin/a'] })],
+    ['scripts differ from the code', createHost({ differing: ['scripts'] })],
     ['mq-2: /a.service differs', { ...createHost(), differing: ['/a.service'] }],
     [
       'service exporter is missing',

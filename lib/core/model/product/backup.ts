@@ -1,4 +1,4 @@
-import { Command, ScriptSpec } from '../hosts/service';
+import { Command } from '../hosts/service';
 
 /** Name of the backup sidecar, and of its image. */
 export const BACKUP_SIDECAR = 'backup';
@@ -37,8 +37,6 @@ export interface ProductBackup {
    * Each FLAG is a `RestoreFlag`. A program ignores flags that do not apply to its product.
    */
   readonly program: Command;
-  /** The program and what it needs. */
-  readonly scripts: readonly ScriptSpec[];
   /**
    * Where the file is restored:
    * - `live`: on one host, while the cluster is running.
@@ -58,7 +56,7 @@ export interface VerificationCluster {
 }
 
 /** What the commands need to know about a group's backups. */
-export interface GroupBackup extends Omit<ProductBackup, 'scripts'> {
+export interface GroupBackup extends ProductBackup {
   /** Kind of the product. */
   readonly product: string;
   /** Release series of the product. */

@@ -1,7 +1,7 @@
 /** Finds out whether all hosts of a group see the same backup folder. */
 import { BACKUP_SIDECAR } from '../../../core/model/product/backup';
-import { shProgram } from '../../../core/node/program';
 import { CommandResult } from '../engine/engine';
+import { inlineScript } from '../engine/inline-script';
 import { DeclaredGroup, DeclaredService } from '../request';
 import { Container } from '../service/service-command';
 
@@ -70,7 +70,8 @@ export async function compareBackupFolders(
       const folder = findMachineFolder(service);
       if (folder === undefined) return [];
       const { engine, container } = service;
-      const look = (path: string): readonly string[] => shProgram('rollout-backup-folder', path, group.name);
+      const look = (path: string): readonly string[] =>
+        inlineScript('rollout-backup-folder', path, group.name);
       const [machine, sidecar] = await Promise.all([
         readView(engine.runOnMachine?.(look(folder.onMachine), LIMIT_SECONDS)),
         readView(engine.exec(container, look(folder.inSidecar), { limitSeconds: LIMIT_SECONDS })),

@@ -45,8 +45,8 @@ export interface LogQuery {
 /** Says for how long a command is repeated. */
 export interface Retries {
   readonly retrySeconds: number;
-  /** An exit code after which no attempt follows. */
-  readonly finalCode: number;
+  /** The exit codes after which no attempt follows. */
+  readonly finalCodes: readonly number[];
   /** The time limit of all attempts together. */
   readonly limitSeconds: number;
 }

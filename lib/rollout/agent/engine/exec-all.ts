@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { omitUndefined } from '../../../core/model/options/options';
 import { shellQuote } from '../../../core/node/container-options';
-import { CommandResult, Engine } from './engine';
+import { CommandResult } from './engine';
 
 type Arguments = readonly string[];
 
@@ -9,24 +8,16 @@ type Arguments = readonly string[];
  * Runs `commands` one after the other in a container, with a single `docker exec`.
  * Each call costs more CPU than most commands do, and on ECS it counts against a quota.
  * A command that has not ended gets the result of the whole call, such as the engine's error or a timeout.
- * @param wrapper a command that runs them as its arguments
  */
 export async function execAll<Commands extends readonly Arguments[]>(
-  engine: Engine,
-  container: string,
   commands: readonly [...Commands],
-  limitSeconds: number,
-  input?: string,
-  wrapper: Arguments = [],
+  exec: (command: Arguments) => Promise<CommandResult>,
 ): Promise<{ readonly [Index in keyof Commands]: CommandResult }> {
   const mark = randomUUID();
   const script = commands
     .map((args) => `(${args.map(shellQuote).join(' ')}); echo "${mark} $?"; echo ${mark} >&2`)
     .join('\n');
-  const whole = await engine.exec(container, [...wrapper, 'sh', '-c', script], {
-    limitSeconds,
-    ...omitUndefined({ input }),
-  });
+  const whole = await exec(['sh', '-c', script]);
   const outputs = whole.stdout.split(new RegExp(`${mark} (\\d+)\n`));
   const errors = whole.stderr.split(`${mark}\n`);
   const unfinished = { code: whole.code || 1, stdout: '', stderr: errors.at(-1) ?? '' };

@@ -3,9 +3,9 @@ import { OPENSSL, SoftwareComponent } from '../../../core/model/hosts/components
 import { Command } from '../../../core/model/hosts/service';
 import { omitUndefined } from '../../../core/model/options/options';
 import { NO_NEW_PRIVILEGES } from '../../../core/node/container-options';
-import { shProgram } from '../../../core/node/program';
 import { AgentError } from '../agent-error';
 import { Engine, engineReason } from './engine';
+import { inlineScript } from './inline-script';
 
 /** Runs an image without the data and the network of its service. */
 const TEMPORARY_RUN = [
@@ -63,7 +63,7 @@ export async function runProbe(
 /** Returns a command that needs none of the delivered files. */
 function buildProbe(components: readonly SoftwareComponent[], listsJars: boolean): Command {
   const commands = [...components, OPENSSL].map(({ command }) => command);
-  return shProgram('rollout-versions', listsJars ? 'jars' : 'no-jars', ...commands);
+  return inlineScript('rollout-versions', listsJars ? 'jars' : 'no-jars', ...commands);
 }
 
 /** Reads what the command of `buildProbe` has printed for the same `components`. */

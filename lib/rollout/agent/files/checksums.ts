@@ -1,9 +1,10 @@
 /** Compares the files of a container with the declared ones, by their checksums. */
 import { createHash } from 'node:crypto';
 import { Command, NODE_CERTIFICATE_PATH } from '../../../core/model/hosts/service';
-import { shProgram } from '../../../core/node/program';
+import { CONTENTS } from '../../../core/node/archive';
 import { Effect, PutChange } from '../../rules/control';
-import { UNKNOWN } from '../request';
+import { inlineScript } from '../engine/inline-script';
+import { DeclaredService, UNKNOWN } from '../request';
 import { FileCopy } from './copies';
 import { RENDERED_FOLDER, STAGED_FOLDER } from './staged-check';
 
@@ -12,12 +13,14 @@ import { RENDERED_FOLDER, STAGED_FOLDER } from './staged-check';
  * delivery.
  */
 export const UNAPPLIED_LIST_PATH = '/run/brokers/unapplied';
+/** Stands in place of a path among the differing files, if any script differs. */
+export const ALL_SCRIPTS = 'scripts';
 /** The scripts shorten checksums to this length, because Cloud Assistant limits their output. */
 const SUM_LENGTH = 12;
 
 /** Compares files with the sums on standard input. Removes the files and secrets that a killed check left. */
 export function comparison(): Command {
-  return shProgram(
+  return inlineScript(
     'rollout-compare',
     UNAPPLIED_LIST_PATH,
     NODE_CERTIFICATE_PATH,
@@ -74,6 +77,17 @@ export function findDiffering(
   return listComparable(files)
     .filter(({ to, text }) => !sums.has(`${digestOfText(text).slice(0, SUM_LENGTH)} ${to}`))
     .map(({ to }) => to);
+}
+
+/** Returns the checksum of all scripts together. A comparison would otherwise list a hundred. */
+export function sumOfScripts({ scripts }: DeclaredService): string {
+  return digestOfText(scripts.flatMap(({ name, text }) => (name === CONTENTS ? [] : text)).join(''));
+}
+
+/** Lists `ALL_SCRIPTS` unless `output` has that checksum. */
+export function findDifferingScripts(service: DeclaredService, output: string): readonly string[] {
+  const line = `${sumOfScripts(service).slice(0, SUM_LENGTH)} ${ALL_SCRIPTS}`;
+  return listValues(output, 'sum').includes(line) ? [] : [ALL_SCRIPTS];
 }
 
 /** Lists the rest of each line that begins with `key`. */

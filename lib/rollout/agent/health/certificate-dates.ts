@@ -1,15 +1,15 @@
 /** Asks a host when its certificates expire. Only the host knows those from a variable, KMS or OOS. */
-import { CERTIFICATE_LIST_PATH, Command } from '../../../core/model/hosts/service';
+import { CERTIFICATE_LIST_PATH, Command, SCRIPTS_DIRECTORY } from '../../../core/model/hosts/service';
 import {
   DatedCertificate,
   findFirstToExpire,
   findLastToExpire,
   hasExpired,
 } from '../../../core/model/tls/certificate-expiry';
-import { shProgram } from '../../../core/node/program';
 import { FileCopy } from '../files/copies';
 import { stageFiles, withStagedFiles } from '../files/staged-check';
 import { DeclaredService } from '../request';
+import { execScript } from '../service/own-scripts';
 import { Container } from '../service/service-command';
 
 type Service = Pick<DeclaredService, 'files'>;
@@ -42,7 +42,9 @@ export function createDatesCommand(service: Service): Command | undefined {
     recordPath,
     caPath,
   ]);
-  return paths.length === 0 ? undefined : shProgram('rollout-certificate-dates', ...paths.filter(Boolean));
+  return paths.length === 0
+    ? undefined
+    : [`${SCRIPTS_DIRECTORY}/certificate-dates`, ...paths.filter(Boolean)];
 }
 
 /** Reads the output of that command. */
@@ -73,15 +75,12 @@ export function parseExpiries(service: Service, output: string): readonly Certif
 }
 
 /** Names an expired certificate with which hosts verify each other. A container that is down has none. */
-export async function findExpiredForPeers({
-  engine,
-  container,
-  declared,
-}: Container): Promise<string | undefined> {
+export async function findExpiredForPeers(service: Container): Promise<string | undefined> {
+  const { declared } = service;
   const command = createDatesCommand(declared);
   const hasAny = listCertificates(declared).some(({ traits }) => traits.includes('mutual'));
   if (command === undefined || !hasAny) return undefined;
-  return nameExpired(declared, (await engine.exec(container, command)).stdout);
+  return nameExpired(declared, (await execScript(service, command)).stdout);
 }
 
 /** Names such a certificate if the declared `copies` have none that has expired. */
@@ -89,11 +88,11 @@ export async function findRenewal(
   service: Container,
   copies: readonly FileCopy[],
 ): Promise<string | undefined> {
-  const { engine, container, declared } = service;
+  const { declared } = service;
   const [command, expired] = [createDatesCommand(declared), await findExpiredForPeers(service)];
   if (command === undefined || expired === undefined) return undefined;
   await stageFiles(service, copies);
-  const { code, stdout } = await engine.exec(container, withStagedFiles(command));
+  const { code, stdout } = await execScript(service, withStagedFiles(command));
   // The check of the files reports a failure that lasts.
   return code === 0 && nameExpired(declared, stdout) === undefined ? expired : undefined;
 }

@@ -4,6 +4,7 @@ import { lastLine, pause } from '../engine/engine';
 import { readInput } from '../input';
 import { DeclaredGroup } from '../request';
 import { ContainerService } from '../service/container-service';
+import { execScript } from '../service/own-scripts';
 import { ASK_SECONDS } from '../service/service-command';
 import { NOT_SERVING, parseCauses } from './causes';
 import { locateDrift, mergeDrift, parseDrift, weakensCluster } from './drift-lines';
@@ -18,7 +19,7 @@ const WRITE_SECONDS = 30;
 /** The service of a host that runs the commands of its group. */
 export interface Server {
   readonly host: string;
-  readonly service: Pick<ContainerService, 'engine' | 'container' | 'requireWithOtherStacks'>;
+  readonly service: Pick<ContainerService, 'declared' | 'engine' | 'container' | 'requireWithOtherStacks'>;
 }
 
 interface WriteFailure {
@@ -75,9 +76,7 @@ async function findWriteFailure(
 ): Promise<WriteFailure | undefined> {
   const failures: WriteFailure[] = [];
   for (const { host, service } of servers) {
-    const answer = await service.engine
-      .exec(service.container, command, { limitSeconds: WRITE_SECONDS })
-      .catch(() => undefined);
+    const answer = await execScript(service, command, { limitSeconds: WRITE_SECONDS }).catch(() => undefined);
     if (answer === undefined) continue;
     const causes = parseCauses(answer.stderr).map((cause) => ({ host, ...cause }));
     if (answer.code === 0)

@@ -1,27 +1,35 @@
 /** Asks a service's container for its whole status, with a single `docker exec`. */
 import { randomUUID } from 'node:crypto';
-import { Command } from '../../../core/model/hosts/service';
+import { Command, SCRIPTS_DIRECTORY } from '../../../core/model/hosts/service';
 import { omitUndefined } from '../../../core/model/options/options';
 import { shellQuote } from '../../../core/node/container-options';
-import { nodeScript, pythonScript } from '../../../core/node/script';
 import { CommandResult, lastLine, TIMED_OUT } from '../engine/engine';
-import { digestOfText, findDiffering, listComparable, sumOf, UNAPPLIED_LIST_PATH } from '../files/checksums';
+import {
+  ALL_SCRIPTS,
+  digestOfText,
+  findDiffering,
+  findDifferingScripts,
+  listComparable,
+  sumOf,
+  sumOfScripts,
+  UNAPPLIED_LIST_PATH,
+} from '../files/checksums';
 import { FileCopy } from '../files/copies';
+import { execScript, STARTED_MARKER_PATH } from '../service/own-scripts';
 import { readyCommand } from '../service/ready-command';
 import { ASK_SECONDS, Container } from '../service/service-command';
 import { parseCauses } from './causes';
 import { ServiceStatus } from './service-status';
 import { usageCommand, usageIn } from './usage';
 
-/** Linux limits one argument to 128 KiB, and quoting makes it longer. A longer script is sent as input. */
+/** Linux limits one argument to 128 KiB, and quoting makes it longer. A longer input is sent as such. */
 const MAX_ARGUMENT_BYTES = 80_000;
 /** The usage and the description are only shown, so they must not delay the report of a server that hangs. */
 const DETAIL_SECONDS = 30;
 const MARK = randomUUID();
-const PYTHON_SCRIPT = /^#!.*python3/;
-/** The container may still run the image of an earlier release. */
-const IF_PYTHON_EXISTS = '! command -v python3 >/dev/null || exec python3 -B -c "$0" "$@"; exec "$@"';
-const CONDITIONS = { running: '', healthy: '$is_healthy && ', current: '$is_healthy && $is_current && ' };
+const NODE_STATUS = [`${SCRIPTS_DIRECTORY}/node-status`];
+/** The questions that must have passed. */
+const CONDITIONS = { running: '', healthy: 'ready', current: 'ready files' };
 const STARTING = { problem: 'is starting', causes: [{ name: 'starting' }] };
 
 /** A further command that runs along with the health check. Its input and output must hold no secret. */
@@ -63,16 +71,22 @@ export interface StatusReply {
 }
 
 /**
- * @param files the files and scripts that the container should have
+ * @param files the files that the container should have beside its scripts
  * @throws AgentError if the command cannot be sent
  */
 export async function queryStatus(
-  { engine, container, declared }: Container,
+  service: Container,
   files: readonly FileCopy[],
   { without, peers, questions }: StatusQuery,
 ): Promise<StatusReply> {
+  const { container, declared } = service;
   const copies = listComparable(files);
-  const digest = digestOfText(copies.map(({ to, text }) => sumOf(to, text)).join('\n'));
+  const sums = [
+    ...copies.map(({ to, text }) => sumOf(to, text)),
+    `${sumOfScripts(declared)}  ${ALL_SCRIPTS}`,
+  ];
+  const digest = digestOfText(sums.join('\n'));
+  const compare = [`${SCRIPTS_DIRECTORY}/compare-files`, digest, ...copies.map(({ to }) => to)];
   const { describe, limitSeconds: limits } = declared.operations;
   const readySeconds = limits?.ready ?? ASK_SECONDS;
   const ready = readyCommand(declared, { without, explain: true });
@@ -86,25 +100,31 @@ export async function queryStatus(
     },
     ...questions,
   }).flatMap(([name, question]) => (question === undefined ? [] : { name, ...question }));
-  // Cloud Assistant limits the length of a command, and a second one costs more than Python's starts.
-  const wrapper = engine.hasCommandQuota ? [] : chooseWrapper(files, declared.operations.ready);
-  const script = [
-    `set -- ${MARK}`,
-    nodeScript('rollout-status').text,
-    ...(wrapper.length === 0 ? [] : [nodeScript('rollout-status-forked').text]),
-    renderCall('compare_files', digest, ...copies.map(({ to }) => to)),
-    renderCall('check_health', peers.join(' '), String(readySeconds), ...ready),
-    ...all.map(renderQuestion),
-    'exit 0',
-  ].join('\n');
   const limitSeconds = readySeconds + Math.max(ASK_SECONDS, ...all.map((each) => each.limitSeconds));
-  const shell = [...wrapper, 'sh', '-c'];
-  const whole = await (Buffer.byteLength(script) <= MAX_ARGUMENT_BYTES
-    ? engine.exec(container, [...shell, script], { limitSeconds })
-    : engine.exec(container, [...shell, 'eval "$(cat)"'], { limitSeconds, input: script }));
+  const asked = [
+    { name: 'files', command: compare, limitSeconds: ASK_SECONDS, when: 'running' },
+    {
+      name: 'started',
+      command: ['test', '-e', STARTED_MARKER_PATH],
+      limitSeconds: ASK_SECONDS,
+      when: 'running',
+    },
+    { name: 'ready', command: ready, limitSeconds: readySeconds, when: 'running' },
+    ...all,
+  ] as const;
+  const input = all.find((each) => !fitsArgument(each.input ?? ''))?.input;
+  const whole = await execScript(
+    service,
+    [...(declared.operations.status ?? NODE_STATUS), MARK, peers.join(' '), ...asked.flatMap(renderQuestion)],
+    { limitSeconds, ...omitUndefined({ input }) },
+  );
   const answers = parseAnswers(whole.stdout);
-  const { files: listed, usage, describe: described } = answers;
-  const differing = listed?.stdout.startsWith(digest) === false ? findDiffering(copies, listed.stdout) : [];
+  const { files: compared, usage, describe: described } = answers;
+  const listed = compared?.stdout === '' ? undefined : compared;
+  const differing =
+    listed?.stdout.startsWith(digest) === false
+      ? [...findDiffering(copies, listed.stdout), ...findDifferingScripts(declared, listed.stdout)]
+      : [];
   const status = {
     ...omitUndefined({
       description: described?.code === 0 ? described.stdout.trim() : undefined,
@@ -121,19 +141,18 @@ export async function queryStatus(
   return { status, checks: [first, ...others], answers };
 }
 
-function renderCall(...args: readonly string[]): string {
-  return args.map(shellQuote).join(' ');
+function fitsArgument(input: string): boolean {
+  return Buffer.byteLength(shellQuote(input)) <= MAX_ARGUMENT_BYTES;
 }
 
-function renderQuestion({ name, command, input, limitSeconds, when }: Question & { name: string }): string {
-  const source = input === undefined ? '' : `${renderCall('printf', '%s', input)} | `;
-  return CONDITIONS[when] + source + renderCall('ask', name, String(limitSeconds), ...command);
+/** Returns the arguments of `node-status` for one question. */
+function renderQuestion({ name, command, input, limitSeconds, when }: Question & { name: string }): Command {
+  const words = input === undefined ? command : [...renderSource(input), ...command];
+  return [name, CONDITIONS[when], String(limitSeconds), words.map(shellQuote).join(' ')];
 }
 
-/** Returns the wrapper with which a service whose health check is in Python starts that only once. */
-function chooseWrapper(files: readonly FileCopy[], [program]: Command): Command {
-  if (!files.some(({ to, text }) => to === program && PYTHON_SCRIPT.test(text))) return [];
-  return ['sh', '-c', IF_PYTHON_EXISTS, pythonScript('rollout-fork-python').text];
+function renderSource(input: string): Command {
+  return ['sh', '-c', ...(fitsArgument(input) ? ['printf %s "$0" | "$@"', input] : ['"$@" <&4', 'sh'])];
 }
 
 function parseAnswers(output: string): Answers {

@@ -1,6 +1,6 @@
 /** Measures the memory and the disks of a service. */
+import { SCRIPTS_DIRECTORY } from '../../../core/model/hosts/service';
 import { omitUndefined } from '../../../core/model/options/options';
-import { shProgram } from '../../../core/node/program';
 import { DeclaredService } from '../request';
 import { ServiceStatus, Usage } from './service-status';
 import { parseSystemDisk } from './system-disk';
@@ -11,7 +11,7 @@ const MIB = 1024 * 1024;
 export function usageCommand({ settings }: DeclaredService): readonly string[] {
   const folder = Object.values(settings.volumes).find((path) => path.startsWith('/var/')) ?? '';
   const sizes = Object.entries(settings.environment).filter(([name]) => name.endsWith('_MIB'));
-  return shProgram('rollout-usage', folder, ...sizes.map((variable) => variable.join('=')));
+  return [`${SCRIPTS_DIRECTORY}/container-usage`, folder, ...sizes.map((variable) => variable.join('='))];
 }
 
 /**

@@ -1,8 +1,7 @@
 #!/bin/sh
 # Prints what a plan needs to know of a running container, one fact a line. Changes nothing.
 # Without arguments, it does not compare the declarations.
-# $1: the names of the declared scripts
-# $2: the checksum of those scripts together
+# $1: the checksum of the declared scripts together
 # Further arguments: the command that prints the drift of the declarations
 set -eu
 root=/etc/brokers bin=/opt/brokers/bin max_lines=100
@@ -23,16 +22,17 @@ print_edited_files() {
 
 # Release 0.7.0 also keeps permissions that were only narrowed by hand. Only its scripts have these functions.
 print_earlier_locks() {
-  grep -qsE 'restrict_item|intersect_rules|list_denials|keep_restrictions' \
-    $bin/rabbitmq_locked $bin/rocketmq_access.py $bin/valkey-access $bin/kafka_users.py || return 0
-  "$@" | tr '\t' ' ' | sed -n "1,${max_lines}s/^locked /earlier-lock /p"
+  for each in rabbitmq_locked:rabbitmq-node rocketmq_access.py:rocketmq-joined valkey-access:valkey-declared \
+    kafka_users.py:kafka-declare; do
+    grep -qsE 'restrict_item|intersect_rules|list_denials|keep_restrictions' "$bin/${each%:*}" || continue
+    timeout 18 "$bin/${each#*:}" drift </dev/null | tr '\t' ' ' | sed -n "1,${max_lines}s/^locked /earlier-lock /p"
+  done
 }
 
 print_drift() {
-  # The scripts of another release may take the same arguments for a change.
-  # shellcheck disable=SC2086 # Each name is a word.
-  [ "$(cd $bin && cat $1 | sha256sum)" = "$2  -" ] || { shift 2 && print_earlier_locks "$@"; return 0; }
-  shift 2
+  # The records of another release are migrated only by a deploy.
+  [ "$scripts" = "$1  -" ] || { print_earlier_locks; return 0; }
+  shift
   drift=$("$@") || return 0
   echo compared
   printf '%s\n' "$drift" | sed -n "1,${max_lines}s/^./drift &/p"
@@ -42,7 +42,8 @@ print_drift() {
 exec 2>/dev/null
 [ -e /run/brokers/started ] || { echo 'state starting' && exit; }
 [ ! -e /run/brokers/unapplied ] || echo unapplied
-find -L $root/manifest $root/hosts $root/delivered $bin -type f -exec sha256sum {} + |
+scripts=$(cd $bin && sed 1d contents | xargs cat | sha256sum)
+{ echo "${scripts%-}scripts" && find -L $root/manifest $root/hosts $root/delivered -type f -exec sha256sum {} +; } |
   sed 's/^\(.\{12\}\)[^ ]* /sum \1/'
 print_edited_files
 [ $# = 0 ] || print_drift "$@"

@@ -6,9 +6,6 @@ import { MANIFEST_PATH } from '../../../core/node/bundle';
 import { Difference } from '../files/checksums';
 import { DeclaredService } from '../request';
 
-/** Exit codes for an unknown action or program, which the scripts of an earlier release give. */
-export const UNSUPPORTED_CODES: readonly number[] = [64, 126, 127];
-
 /** What a change does to a running service. */
 export interface ChangeEffects {
   readonly needsRestart: boolean;

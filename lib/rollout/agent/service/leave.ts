@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { mainServiceOf } from '../../../core/model/hosts/host';
-import { Command } from '../../../core/model/hosts/service';
+import { Command, SCRIPTS_DIRECTORY } from '../../../core/model/hosts/service';
 import { isAdded } from '../../../core/model/hosts/sidecar';
-import { shProgram } from '../../../core/node/program';
 import { describeAmounts } from '../../rules/amounts';
 import { IPlannedStops } from '../../rules/control';
 import { withProgress } from '../../rules/progress';
@@ -14,12 +13,15 @@ import { IO } from '../process/console';
 import { onShutdown } from '../process/shutdown';
 import { DeclaredGroup } from '../request';
 import { WORK_SECONDS } from './container-service';
+import { execScript } from './own-scripts';
 import { describeProgress } from './replica-progress';
 import { awaitRunningLeave, markAsLeave } from './running-leave';
 import { measureProgress } from './server-progress';
+import { Container } from './service-command';
 
 /** Exit code of `leaveCommand` for a host that stays as it was. */
 const STAYS = 3;
+const TERMINABLE = `${SCRIPTS_DIRECTORY}/terminable`;
 
 type OnCancel = DeclaredGroup['leaveOnCancel'];
 
@@ -105,19 +107,18 @@ export async function takeOut(
 
 async function runLeave(
   group: DeclaredGroup,
-  { engine, container }: Member,
+  coordinator: Container,
   command: Command,
   onCancel: OnCancel,
 ): Promise<CommandResult> {
   const options = { limitSeconds: group.limitSeconds?.leave ?? WORK_SECONDS };
-  if (onCancel === undefined) return engine.exec(container, markAsLeave(command), options);
-  if (onCancel === 'continue') return engine.exec(container, command, options);
+  if (onCancel === undefined) return execScript(coordinator, markAsLeave(command), options);
+  if (onCancel === 'continue') return execScript(coordinator, command, options);
   const id = randomUUID();
-  const terminate = (): Promise<CommandResult> =>
-    engine.exec(container, shProgram('rollout-terminable', 'terminate', id));
-  const result = await engine
-    .exec(container, shProgram('rollout-terminable', 'run', id, ...command), options)
-    .finally(onShutdown(terminate));
+  const terminate = (): Promise<CommandResult> => execScript(coordinator, [TERMINABLE, 'terminate', id]);
+  const result = await execScript(coordinator, [TERMINABLE, 'run', id, ...command], options).finally(
+    onShutdown(terminate),
+  );
   if (result.code === TIMED_OUT) await terminate();
   return result;
 }
@@ -153,10 +154,15 @@ async function describeStaying(group: DeclaredGroup, members: readonly Member[])
 }
 
 /** Picks the first remaining member that runs. If none runs, picks the first, whose error says why. */
-async function coordinatorOf(group: DeclaredGroup, members: readonly Member[]): Promise<Member | undefined> {
-  const staying = group.hosts
-    .filter(({ services }) => services.some(({ name }) => name === group.commandService))
-    .flatMap(({ name }) => members.filter(({ host }) => host === name));
+async function coordinatorOf(
+  group: DeclaredGroup,
+  members: readonly Member[],
+): Promise<Container | undefined> {
+  const staying = group.hosts.flatMap(({ name: own, services }) => {
+    const declared = services.find(({ name }) => name === group.commandService);
+    const member = members.find(({ host }) => host === own);
+    return declared && member ? { ...member, declared } : [];
+  });
   for (const member of staying) {
     if (await takesCommands(group, member)) return member;
   }

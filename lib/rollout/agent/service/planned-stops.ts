@@ -1,6 +1,7 @@
 import { StopReason } from '../../../core/model/hosts/service';
 import { IPlannedStops } from '../../rules/control';
 import { ContainerService } from './container-service';
+import { execScript } from './own-scripts';
 
 /** The silence of a killed deploy or command ends after this long. */
 const LEASE_SECONDS = 90;
@@ -54,10 +55,11 @@ export class PlannedStops implements IPlannedStops {
       this.hosts
         .filter(({ unreachable }) => unreachable === undefined)
         .flatMap(({ name, services }) =>
-          services.flatMap(({ engine, container, declared: { operations } }) => {
-            if (operations.atWork === undefined) return [];
-            const command = [...operations.atWork, reason, String(seconds), name, ...stopped];
-            return [engine.exec(container, command, { limitSeconds: LIMIT_SECONDS })];
+          services.flatMap((service) => {
+            const { atWork } = service.declared.operations;
+            if (atWork === undefined) return [];
+            const command = [...atWork, reason, String(seconds), name, ...stopped];
+            return [execScript(service, command, { limitSeconds: LIMIT_SECONDS })];
           }),
         ),
     );

@@ -1,11 +1,11 @@
 /** Finds the `leaveCommand` of a killed deploy, which goes on in its container. */
 import { Command } from '../../../core/model/hosts/service';
-import { shProgram } from '../../../core/node/program';
 import { QUOTA_INTERVAL_SECONDS } from '../../rules/command-quota';
 import { RollOutIo } from '../../rules/control';
 import { withProgress } from '../../rules/progress';
 import { AgentError } from '../agent-error';
 import { LIMIT_SECONDS } from '../engine/engine';
+import { inlineScript } from '../engine/inline-script';
 import { DeclaredGroup } from '../request';
 import { WORK_SECONDS } from './container-service';
 import { Container } from './service-command';
@@ -46,7 +46,7 @@ export async function awaitRunningLeave(
 
 /** A container that takes no commands runs none. The next steps of the deploy report why. */
 async function isRunningAfter(seconds: number, { engine, container }: Coordinator): Promise<boolean> {
-  const command = shProgram('rollout-await-removal', String(seconds));
+  const command = inlineScript('rollout-await-removal', String(seconds));
   const { stdout } = await engine.exec(container, command, { limitSeconds: seconds + LIMIT_SECONDS });
   return stdout.trim() === 'running';
 }

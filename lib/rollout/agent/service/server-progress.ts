@@ -1,5 +1,6 @@
 /** Asks servers how far they are with loading and copying data. */
 import { Amount } from '../../rules/amounts';
+import { execScript } from './own-scripts';
 import { Container } from './service-command';
 
 const LIMIT_SECONDS = 45;
@@ -15,11 +16,11 @@ interface MeasuredServer {
 /** Never fails: a server that does not answer has no amounts. */
 export async function measureProgress(servers: readonly MeasuredServer[]): Promise<readonly Amount[]> {
   const answers = await Promise.allSettled(
-    servers.map(async ({ label, service: { engine, container, declared } }) => {
-      const { progress, limitSeconds: limits } = declared.operations;
+    servers.map(async ({ label, service }) => {
+      const { progress, limitSeconds: limits } = service.declared.operations;
       if (progress === undefined) return [];
       const limitSeconds = limits?.progress ?? LIMIT_SECONDS;
-      return parseAmounts(label, (await engine.exec(container, progress, { limitSeconds })).stdout);
+      return parseAmounts(label, (await execScript(service, progress, { limitSeconds })).stdout);
     }),
   );
   return answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));

@@ -1,19 +1,18 @@
 import { omitUndefined } from '../../../core/model/options/options';
-import { shProgram } from '../../../core/node/program';
 import { choosePauseForQuota } from '../../rules/command-quota';
 import { Fault, ReadyQuery } from '../../rules/control';
 import { AgentError, problemOf } from '../agent-error';
 import { CommandResult, lastLine, LIMIT_SECONDS, pause, TIMED_OUT } from '../engine/engine';
+import { inlineScript } from '../engine/inline-script';
 import { parseCauses } from '../health/causes';
 import { findExpiredForPeers } from '../health/certificate-dates';
+import { execScript, OTHER_ARCHIVE, STARTED_MARKER_PATH, withOwnScripts } from './own-scripts';
 import { readyCommand } from './ready-command';
 import { hasTimedOut, ReadyTimeout } from './ready-timeout';
 import { ASK_SECONDS, Container } from './service-command';
 
 /** Minimum time that a new container gets until its entry point has put the first files in place. */
 export const START_TIMEOUT_SECONDS = 60;
-/** Exists once the entry point has put the first files in place. */
-const STARTED_MARKER_PATH = '/run/brokers/started';
 /** How long one command waits for the marker file before the agent checks that the container still runs. */
 const AWAIT_SECONDS = 2;
 /** See `ServiceOperations.ready`. */
@@ -42,10 +41,9 @@ export class ServiceStartup {
     command: readonly string[],
     options: { readonly input?: string; readonly limitSeconds?: number } = {},
   ): Promise<CommandResult> {
-    const { engine, container } = this.service;
     return this.timeout.run(
       options.limitSeconds ?? LIMIT_SECONDS,
-      (limitSeconds) => engine.exec(container, command, { ...options, limitSeconds }),
+      (limitSeconds) => execScript(this.service, command, { ...options, limitSeconds }),
       this.lastState,
     );
   }
@@ -60,13 +58,15 @@ export class ServiceStartup {
     const command = readyCommand(declared, query);
     const started = Date.now();
     try {
-      const answer = await (retrySeconds === 0
-        ? engine.exec(container, command, { limitSeconds })
-        : engine.execWithRetries(container, command, {
-            retrySeconds,
-            finalCode: OUT_OF_SERVICE,
-            limitSeconds,
-          }));
+      const answer = await withOwnScripts(this.service, command, (words) =>
+        retrySeconds === 0
+          ? engine.exec(container, words, { limitSeconds })
+          : engine.execWithRetries(container, words, {
+              retrySeconds,
+              finalCodes: [OUT_OF_SERVICE, OTHER_ARCHIVE],
+              limitSeconds,
+            }),
+      );
       // The previous fault holds until here, since progress is measured during a long check.
       this.fault = UNEXPLAINED_FAULT;
       if (hasTimedOut(answer, started, limitSeconds)) {
@@ -92,7 +92,12 @@ export class ServiceStartup {
     const began = Date.now();
     const deadline = began + this.timeout.extend(START_TIMEOUT_SECONDS) * 1000;
     for (;;) {
-      const command = shProgram('rollout-once-started', STARTED_MARKER_PATH, String(AWAIT_SECONDS), ...then);
+      const command = inlineScript(
+        'rollout-once-started',
+        STARTED_MARKER_PATH,
+        String(AWAIT_SECONDS),
+        ...then,
+      );
       const { code, stdout, stderr } = await this.exec(command, omitUndefined({ input }));
       if (code === TIMED_OUT) throw new AgentError(`its container does not answer: ${lastLine(stderr)}`);
       if ((await this.whyDown()) !== undefined) return undefined;

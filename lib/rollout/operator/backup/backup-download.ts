@@ -1,6 +1,6 @@
 /** Copies a backup from the folder of one machine to this computer. */
 import { randomUUID } from 'node:crypto';
-import { shProgram } from '../../../core/node/program';
+import { SCRIPTS_DIRECTORY } from '../../../core/model/hosts/service';
 import { AgentError } from '../../agent/agent-error';
 import { PlacedService } from '../reached-group';
 import { answerOf } from './sidecar-command';
@@ -11,7 +11,7 @@ const DIRECT = { partBytes: 32 * MIB, maxMiB: 2048 };
 const WITH_QUOTA = { partBytes: 8192, maxMiB: 2 };
 
 /**
- * Reads `file` of the backup `id`. Needs no script on the host, which may run an earlier release.
+ * Reads `file` of the backup `id`.
  * @param repository its path in the sidecar
  * @throws AgentError when the backup cannot be read, or is too large
  */
@@ -22,7 +22,7 @@ export async function downloadBackup(
   const { partBytes, maxMiB } = sidecar.service.hasCommandQuota ? WITH_QUOTA : DIRECT;
   const copy = `/var/tmp/backup-${randomUUID()}`;
   const run = (...args: readonly string[]): Promise<string> =>
-    answerOf(sidecar, shProgram('rollout-backup-file', copy, ...args));
+    answerOf(sidecar, [`${SCRIPTS_DIRECTORY}/backup-file`, copy, ...args]);
   try {
     const size = Number(await run('extract', repository, id, file));
     if (size > maxMiB * MIB)

@@ -4,6 +4,7 @@ import { AgentError, problemOf } from '../../agent/agent-error';
 import { compareBackupFolders, findMachineFolder } from '../../agent/backup/backup-folder';
 import { lastLine } from '../../agent/engine/engine';
 import { QUERY_IO } from '../../agent/process/console';
+import { execScript } from '../../agent/service/own-scripts';
 import { downloadBackup } from './backup-download';
 import { distinctListings, hasBackup, Listing, mergeListings } from './separate-repositories';
 import { explainUnknownHosts } from '../../agent/health/host-status';
@@ -201,8 +202,7 @@ export class Backups {
   public async describeProgress(): Promise<string> {
     const { copying } = this;
     if (copying === undefined) return '';
-    const { engine, container } = copying.service;
-    const { stdout } = await engine.exec(container, [...this.declared.keeper, 'progress']);
+    const { stdout } = await execScript(copying.service, [...this.declared.keeper, 'progress']);
     return describeAmounts(parseAmounts(copying.host, stdout));
   }
 

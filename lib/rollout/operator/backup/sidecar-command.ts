@@ -2,16 +2,14 @@
 import { Command } from '../../../core/model/hosts/service';
 import { AgentError } from '../../agent/agent-error';
 import { CommandResult, lastLine } from '../../agent/engine/engine';
+import { execSecretScript } from '../../agent/service/own-scripts';
 import { PlacedService } from '../reached-group';
 
 /** Hundreds of GB may go over a slow link. The sidecar itself gives up on a silent server. */
 export const TRANSFER_SECONDS = 86_400;
 
-export function run(
-  { service: { engine, container } }: PlacedService,
-  command: Command,
-): Promise<CommandResult> {
-  return engine.execSecret(container, command, TRANSFER_SECONDS);
+export function run({ service }: PlacedService, command: Command): Promise<CommandResult> {
+  return execSecretScript(service, command, TRANSFER_SECONDS);
 }
 
 /** Returns the output of a command. @throws AgentError with its last line */

@@ -35,7 +35,6 @@ export function createQuestionnaire({ declared, hosts, services }: ReachedGroup)
     return {
       certificates: ask(createDatesCommand(service.declared), 'running'),
       ...(isServer && {
-        // The command contains the whole check, so it also works on the hosts of earlier releases.
         writes: ask(operator?.takesWrites, 'running'),
         // A warning may name the cause of an alarm.
         warnings: ask(operator?.warnings, 'running'),

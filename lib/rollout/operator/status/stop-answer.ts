@@ -10,7 +10,6 @@ export function createStopQuestion({ declared }: ContainerService): Questions {
   const { mayStop } = declared.operations;
   if (mayStop === undefined) return {};
   const command = ['env', 'ONLY_ASKING=1', ...mayStop];
-  // The scripts of an earlier release would prepare the stop.
   return { mayStop: { command, limitSeconds: ASK_SECONDS, when: 'current' } };
 }
 

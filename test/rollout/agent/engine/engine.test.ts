@@ -47,7 +47,7 @@ describe('several commands in one call', () => {
 
   it('each keep their own exit code, output and arguments', async () => {
     const commands = [['printf', '%s', `it's "$HOME"`], sh('echo out; printf why >&2; exit 7'), ['true']];
-    expect(await execAll(engine, 'app', commands, 10)).toEqual([
+    expect(await execAll(commands, (command) => engine.exec('app', command))).toEqual([
       { code: 0, stdout: `it's "$HOME"`, stderr: '' },
       { code: 7, stdout: 'out\n', stderr: 'why' },
       { code: 0, stdout: '', stderr: '' },
@@ -56,7 +56,7 @@ describe('several commands in one call', () => {
 
   it('fail from the command during which the call exits', async () => {
     const commands = [['true'], sh('echo ended >&2; kill $PPID'), ['true']];
-    const [before, during, after] = await execAll(engine, 'app', commands, 10);
+    const [before, during, after] = await execAll(commands, (command) => engine.exec('app', command));
     expect([before?.code, during, after]).toEqual([0, { code: 1, stdout: '', stderr: 'ended\n' }, during]);
   });
 });

@@ -1,13 +1,15 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { DockerCommand } from '../../../../lib/rollout/agent/engine/docker-command';
-import { Engine } from '../../../../lib/rollout/agent/engine/engine';
+import { readFileSync } from 'node:fs';
 import { queryStatus, Questions, StatusReply } from '../../../../lib/rollout/agent/health/status-query';
-import { AGENT_GROUP } from '../../../docker/fake-engine';
+import { LocalContainer } from '../local-container';
 
 const MISSING = `${__filename}.missing`;
+const NODE = '/opt/brokers/bin/app-node';
+const ENTRY_POINTS = {
+  shell: `#!/bin/sh
+[ "$1" != status ] || { shift && exec /opt/brokers/bin/node-status "$@"; }
+shift && exec /opt/brokers/bin/app-question "$@"`,
+  Python: '#!/usr/bin/env -S python3 -B\nfrom node_actions import main\nmain({"ask": "app-question"})',
+};
 const BY_CONDITION: Questions = Object.fromEntries(
   (['running', 'healthy', 'current'] as const).map((when) => [
     when,
@@ -15,59 +17,53 @@ const BY_CONDITION: Questions = Object.fromEntries(
   ]),
 );
 
-const FOLDER = mkdtempSync(join(tmpdir(), 'status-query-'));
-afterAll(() => {
-  rmSync(FOLDER, { recursive: true });
-});
-
-function writeScript(name: string, text: string): string {
-  writeFileSync(join(FOLDER, name), `${text}\n`, { mode: 0o755 });
-  return join(FOLDER, name);
+interface Case {
+  readonly paths?: readonly string[];
+  readonly questions?: Questions;
+  readonly scripts?: Readonly<Record<string, string>>;
+  /** Written after the scripts are installed. */
+  readonly files?: Readonly<Record<string, string | undefined>>;
 }
-
-/** Both run their arguments. The language of the health check decides how the questions are run. */
-const HEALTH_CHECKS = {
-  shell: writeScript('shell', '#!/bin/sh\nexec "$@"'),
-  Python: writeScript(
-    'python',
-    '#!/usr/bin/env python3\nimport os, sys\nos.execvp(sys.argv[1], sys.argv[1:])',
-  ),
-};
 
 /** Runs the query on this computer. @param ready the shell command of the health check */
-function runQuery(
-  program: string,
+async function runQuery(
+  entryPoint: string,
   ready: string,
-  { paths = [program], started = '/', unapplied = MISSING, questions = BY_CONDITION } = {},
+  { paths = [], questions = BY_CONDITION, scripts, files = {} }: Case = {},
 ): Promise<StatusReply> {
-  const exec: Engine['exec'] = (_, command, { input } = {}) => {
-    const [program = '', ...args] = command.map((each) =>
-      each.replace('/run/brokers/started', started).replace('/run/brokers/unapplied', unapplied),
-    );
-    const { status, stdout, stderr } = spawnSync(program, args, { encoding: 'utf8', input });
-    return Promise.resolve({ code: status ?? 1, stdout, stderr });
-  };
-  const service = AGENT_GROUP.hosts[0]?.services[0];
-  assert(service);
-  const declared = { ...service, operations: { ready: [program, 'sh', '-c', ready, 'ready'] } };
-  const files = paths.map((to) => ({ to, text: readFileSync(program, 'utf8'), mode: 0o644 }));
-  const engine = Object.assign(new DockerCommand(), { exec });
-  return queryStatus({ engine, container: 'app', declared }, files, {
-    without: [],
-    peers: ['mq-1', 'mq-10'],
-    questions,
-  });
+  const engine = new LocalContainer();
+  const service = engine.declare(
+    { 'app-node': entryPoint, 'counted.py': 'calls = []\nprint(end="imported ", flush=True)', ...scripts },
+    { status: [NODE, 'status'], ready: ['sh', '-c', ready, 'ready'] },
+  );
+  await engine.install(service);
+  for (const [path, text] of Object.entries(files)) engine.write(path, text);
+  const text = readFileSync(__filename, 'utf8');
+  const declared = [__filename, ...paths].map((to) => ({ to, text, mode: 0o644 }));
+  return queryStatus(service, declared, { without: [], peers: ['mq-1', 'mq-10'], questions });
 }
 
-describe.each(Object.entries(HEALTH_CHECKS))('the status query with a health check in %s', (_, program) => {
-  const query = runQuery.bind(undefined, program);
+describe.each(Object.entries(ENTRY_POINTS))('the status query with an entry point in %s', (_, entryPoint) => {
+  const query = runQuery.bind(undefined, entryPoint);
+
+  it.each(['/opt/brokers/bin/install-files', '/opt/brokers/bin/contents'])(
+    'finds that the scripts differ if %s does, and still answers',
+    async (path) => {
+      const { status, checks, answers } = await query('true', { files: { [path]: 'other\n' } });
+      expect([status.differing, checks, answers['current']]).toEqual([
+        ['scripts'],
+        [{ without: [] }],
+        undefined,
+      ]);
+    },
+  );
 
   it.each([
     { ready: 'true', differing: [], asked: ['running', 'healthy', 'current'] },
     { ready: 'true', differing: [MISSING], asked: ['running', 'healthy'] },
     { ready: 'false', differing: [], asked: ['running'] },
   ])('asks only the questions for $asked', async ({ ready, differing, asked }) => {
-    const { status, answers } = await query(ready, { paths: [program, ...differing] });
+    const { status, answers } = await query(ready, { paths: differing });
     expect(status.differing).toEqual(differing);
     expect(status.configuration).toHaveLength(8);
     expect(Object.keys(BY_CONDITION).filter((name) => name in answers)).toEqual(asked);
@@ -79,13 +75,8 @@ describe.each(Object.entries(HEALTH_CHECKS))('the status query with a health che
     ['restart /etc/app.conf\n', 'change'],
     ['restart /etc/app.conf\nrestart app\n', 'restart'],
   ])('finds what is unfinished in the list %j', async (list, unfinished) => {
-    const folder = mkdtempSync(join(tmpdir(), 'unapplied-'));
-    onTestFinished(() => {
-      rmSync(folder, { recursive: true });
-    });
-    const unapplied = join(folder, 'list');
-    if (list !== undefined) writeFileSync(unapplied, list);
-    expect((await query('true', { unapplied })).status.unfinished).toBe(unfinished);
+    const files = { '/run/brokers/unapplied': list };
+    expect((await query('true', { files })).status.unfinished).toBe(unfinished);
   });
 
   it('repeats a failed health check without the peer that it mentions', async () => {
@@ -97,10 +88,12 @@ describe.each(Object.entries(HEALTH_CHECKS))('the status query with a health che
   });
 
   it.each([
-    ['starting', 'false', MISSING],
-    ['unresponsive', 'exit 124', '/'],
+    ['starting', 'false', undefined],
+    ['unresponsive', 'exit 124', ''],
   ])('finds the cause %s', async (name, ready, started) => {
-    expect((await query(ready, { started })).checks).toMatchObject([{ causes: [{ name }] }]);
+    expect((await query(ready, { files: { '/run/brokers/started': started } })).checks).toMatchObject([
+      { causes: [{ name }] },
+    ]);
   });
 
   it.each([1, 20_000])(
@@ -139,35 +132,23 @@ describe.each(Object.entries(HEALTH_CHECKS))('the status query with a health che
     ['import missing_module', { code: 1, stderr: expect.stringContaining('missing_module') as string }],
     ['os.kill(os.getpid(), 9)', { code: 137 }],
   ])('returns the result of the Python program %s', async (body, result) => {
-    const text = `import os, sys\n${body}`;
-    const programs = {
-      file: [writeScript('question', `#!/usr/bin/env python3\n${text}`)],
-      inline: ['python3', '-B', '-c', text],
+    const scripts = { 'app-question': `#!/usr/bin/env python3\nimport os, sys\n${body}` };
+    const ask = (...command: readonly string[]) => ({ command, limitSeconds: 9, when: 'running' }) as const;
+    const questions = {
+      first: ask('env', 'SET=x=y', NODE, 'ask', '', 'a=b\n队'),
+      next: ask('sh', '-c', 'echo "${SET:-unset}"'),
     };
-    const questions = Object.fromEntries(
-      Object.entries(programs).map(([name, each]) => [
-        name,
-        { command: ['env', 'SET=x=y', ...each, '', 'a=b\n队'], limitSeconds: 9, when: 'running' } as const,
-      ]),
-    );
-    const next = { command: ['sh', '-c', 'echo "${SET:-unset}"'], limitSeconds: 9, when: 'running' } as const;
-    const { answers } = await query('true', { questions: { ...questions, next } });
-    expect(answers).toMatchObject({ file: result, inline: result, next: { code: 0, stdout: 'unset\n' } });
-  });
-
-  it('gives code 127 for a program that an earlier release has not installed', async () => {
-    const missing = { command: [MISSING], limitSeconds: 9, when: 'running' } as const;
-    expect((await query('true', { questions: { missing } })).answers['missing']?.code).toBe(127);
+    const { answers } = await query('true', { scripts, questions });
+    expect(answers).toMatchObject({ first: result, next: { code: 0, stdout: 'unset\n' } });
   });
 });
 
 it('imports the modules of a Python service once for all its questions, which share no state', async () => {
-  writeScript('counted.py', `calls = []\nopen(${JSON.stringify(join(FOLDER, 'imports'))}, "a").write("x")`);
   const script = '#!/usr/bin/env python3\nimport counted\ncounted.calls.append(1)\nprint(counted.calls)';
-  const question = { command: [writeScript('counting', script)], limitSeconds: 9, when: 'running' } as const;
-  const { answers } = await runQuery(HEALTH_CHECKS.Python, 'true', {
+  const question = { command: [NODE, 'ask'], limitSeconds: 9, when: 'running' } as const;
+  const { answers } = await runQuery(ENTRY_POINTS.Python, 'true', {
+    scripts: { 'app-question': script },
     questions: { a: question, b: question },
   });
-  expect([answers['a']?.stdout, answers['b']?.stdout]).toEqual(['[1]\n', '[1]\n']);
-  expect(readFileSync(join(FOLDER, 'imports'), 'utf8')).toBe('x');
+  expect([answers['a']?.stdout, answers['b']?.stdout]).toEqual(['imported [1]\n', '[1]\n']);
 });

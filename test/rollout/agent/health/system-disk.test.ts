@@ -11,7 +11,7 @@ function measure(name: string, args: readonly string[], disks: readonly string[]
   return execFileSync('bash', ['-c', script, name, ...args], { encoding: 'utf8' });
 }
 
-it.each(['rollout-usage', 'machine-unit-state'])('%s reports the fullest system disk', (name) => {
+it.each(['container-usage', 'machine-unit-state'])('%s reports the fullest system disk', (name) => {
   expect(parseSystemDisk(measure(name, [''], [ROOMY, FULL]))).toEqual({ usedMiB: 39_000, limitMiB: 40_000 });
 });
 

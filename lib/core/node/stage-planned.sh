@@ -2,12 +2,11 @@
 # Runs a plan's checks on the declared files, in a temporary folder of its own.
 # The files that differ from the delivered ones arrive on standard input, each after a line "@@file PATH".
 # The one named /input becomes the standard input of the command.
-# $1: the text of rollout-check-staged.sh
-# $2: the time limit in seconds
+# $1: the time limit in seconds
 # Further arguments: the command. HAS_PLACEHOLDERS tells it that the files are not fit for a parser.
 set -eu
-check_staged=$1 seconds=$2 unknown='(known after apply)'
-shift 2
+seconds=$1 unknown='(known after apply)'
+shift
 
 # A killed check has left its folder.
 find /run/brokers -maxdepth 1 -name 'plan.*' -mmin +10 -exec rm -rf {} +
@@ -19,7 +18,6 @@ staged=$folder/staged
 root=$staged/etc/brokers
 mkdir -p "$root"
 mkdir -m 700 "$root/secrets"
-ln -s /opt "$staged/opt"
 cp -R /etc/brokers/manifest /etc/brokers/delivered "$root"
 cat >"$folder/bundle"
 sed -n 's#^@@file /\(.*\)/[^/]*$#\1#p' "$folder/bundle" | while IFS= read -r path; do mkdir -p "$staged/$path"; done
@@ -44,4 +42,4 @@ while read -r _ _ _ path; do
   esac
 done <"$root/manifest"
 
-ONLY_ASKING=1 timeout "$seconds" sh -c "$check_staged" sh "$staged" "$folder/rendered" '' ask "$@" <"$staged/input"
+ONLY_ASKING=1 timeout "$seconds" /opt/brokers/bin/check-staged "$staged" "$folder/rendered" '' ask "$@" <"$staged/input"

@@ -6,10 +6,6 @@ set -euo pipefail
 bin=/opt/brokers/bin
 action=(stack "$1")
 [[ $1 != plan ]] || action=(stack_plan)
-if [[ ! -f $bin/rabbitmq_${action[0]} ]]; then
-  echo "the cluster was deployed by an earlier release: deploy its stack first" >&2
-  exit 1
-fi
 file=$(mktemp -p /dev/shm)
 trap 'rm -f "$file"' EXIT
 cat >"$file"

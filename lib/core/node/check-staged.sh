@@ -21,14 +21,13 @@ mkdir -p -m 700 "$staged/etc/brokers/secrets"
 for secret in /etc/brokers/secrets/*; do
   [ ! -f "$secret" ] || [ -e "$staged$secret" ] || cp -p "$secret" "$staged$secret"
 done
-"$staged/opt/brokers/bin/install-files" --into "$rendered" "$staged" >/dev/null || exit
+/opt/brokers/bin/install-files --into "$rendered" "$staged" >/dev/null || exit
 
+export STAGED_SECRETS="$staged/etc/brokers/secrets"
 eval "$certificates" || exit
 [ $# -gt 0 ] || exit 0
 if [ "$kind" != check ]; then
   STAGED_FILES=$rendered "$@"
 else
-  program=$1
-  shift
-  "$staged$program" "$@" "$rendered" >/dev/null
+  "$@" "$rendered" >/dev/null
 fi

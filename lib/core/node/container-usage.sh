@@ -3,7 +3,6 @@
 # bytes. Then prints the use of disks in KiB.
 # $1: a folder on the data disk, or an empty string
 # The rest: variables as NAME=VALUE. Prints "other-sizes" for each that has another value in the container.
-# Each service's status command includes this script, and Cloud Assistant limits the length of a command.
 
 root=/sys/fs/cgroup
 # No limit is "max" in cgroup v2, and a number of 19 digits in v1.
