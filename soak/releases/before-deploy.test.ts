@@ -32,7 +32,7 @@ describe.each(['2523aad6', '8d32646'])('hosts of %s', (commit) => {
       console.log(output);
       expect(output).toContain(`${group} is healthy`);
       expect(output).not.toMatch(/Traceback|No such file|does not answer/);
-      expect(await deployment.succeeds('logs', group)).toContain(`${group}-1`);
+      expect(await deployment.succeeds('logs', `${group}-1`)).toMatch(/\d\d:\d\d/);
       expect(await deployment.succeeds('connect', group, '--user=app')).toContain('172.26.191.');
       const plan = await deployment.plan();
       console.log(plan.output.match(/^.*(?:Warning|Error): [^]*/m)?.[0]);

@@ -1,6 +1,17 @@
 import { describeScript, FakeNode } from './shell-table';
 
-const RABBITMQ = ['check', 'cli', 'declared', 'definitions-check', 'eval', 'fits', 'node'];
+const RABBITMQ = [
+  'check',
+  'cli',
+  'declared',
+  'definitions-check',
+  'eval',
+  'fits',
+  'node',
+  'deploy-actions',
+  'membership',
+  'peers',
+];
 /** The folder of the new files, from the working directory. */
 const STAGED = '../../../run/staged';
 const NODE: FakeNode = {

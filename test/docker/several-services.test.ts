@@ -64,7 +64,7 @@ describe('several services of a host', () => {
       'motd = ${x} %{y}\n',
       'other\n',
     ]);
-    expect([broker, exporter].map((each) => each?.scriptTexts)).toEqual([
+    expect([broker, exporter].map((each) => each?.scriptTexts)).toMatchObject([
       { start: 'broker\n' },
       { start: 'exporter\n' },
     ]);

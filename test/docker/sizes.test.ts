@@ -7,7 +7,6 @@ import { RabbitMqVersion } from '../../lib/rabbitmq/versions/version';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { errorOf } from '../error-of';
 import { LINEAR_LIMIT } from '../linear-limit';
-import { agentServices } from './agent-view';
 import { group, host, resourcesOf, stack } from './fixture';
 
 const images = Images.onEngine({ rabbitmq: 'rabbitmq:test', rocketmq: 'rocketmq:test' });
@@ -55,8 +54,8 @@ describe('the size of a stack on Docker', () => {
   });
 
   it('has room for 40,000 topics of RocketMQ', LINEAR_LIMIT, () => {
-    const texts = agentServices(resourcesOf(withTopics(40_000))).flatMap(({ files }) => files);
-    expect(texts.some(({ text }) => text.includes('"topic-40000"'))).toBe(true);
+    // `Testing.synth` copies an object once for each of its keys, which a real synth does not.
+    expect(JSON.stringify(withTopics(40_000).toTerraform())).toContain('"topic topic-40000"');
   });
 
   it('is rejected early if even the names would not fit', LINEAR_LIMIT, () => {

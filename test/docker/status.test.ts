@@ -7,7 +7,7 @@ import { AGENT_GROUP } from './fake-engine';
 it('status inspects all containers together, enters each once, and compares the declarations in one', async () => {
   const engine = new DockerCommand();
   const run = vi.spyOn(engine, 'run').mockImplementation(([verb, , , ...rest]) => {
-    const [, mark = ''] = /set -- (\S+)/.exec(rest.join(' ')) ?? [];
+    const [mark = ''] = rest;
     const stdout =
       verb === 'inspect'
         ? 'running 0 0 now false sha256:1 app:1@@inspected\n'.repeat(rest.length - 1)

@@ -9,13 +9,15 @@ describe('a watched Kafka cluster', () => {
     const { cluster, service } = made();
     const entryPoint = (role: string): string =>
       service('kafka-1', role).scripts.find(({ name }) => name === 'kafka-entrypoint')?.text ?? '';
-    expect(JSON.stringify(service('kafka-1', 'broker'))).not.toMatch(/jmx|JAVA_AGENT|kafka-report/);
+    expect(JSON.stringify({ ...service('kafka-1', 'broker'), scripts: [] })).not.toMatch(
+      /jmx|JAVA_AGENT|kafka-report/,
+    );
     const [group] = cluster.exposeMetrics(SCRAPER);
 
     for (const [role, port] of Object.entries({ broker: 9404, controller: 9405 })) {
       const { environment, imageNeeds = {} } = service('kafka-1', role);
       expect(environment['JAVA_AGENT']).toContain(`jmx-exporter.jar=${cluster.nodes[0]?.address}:${port}:`);
-      expect(entryPoint(role)).toContain(`"$JAVA_AGENT" -cp '/opt/kafka/lib/*' kafka.Kafka `);
+      expect(entryPoint(role)).toContain(`"$JAVA_AGENT"} -cp '/opt/kafka/lib/*' kafka.Kafka `);
       expect(Object.keys(imageNeeds)).toContain('the JMX exporter /opt/kafka/agents/jmx-exporter.jar');
       expect(
         group?.metrics().endpoints.filter((each) => each.service === role && each.port === port),

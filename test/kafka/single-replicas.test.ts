@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
-import { kafkaCommands } from '../../lib/kafka/commands';
+import { pythonScript } from '../../lib/core/node/script';
 
 /** The replicas of each partition, by topic. */
 type Topics = Readonly<Record<string, readonly (readonly number[])[]>>;
@@ -23,9 +23,9 @@ sys.modules["kafka_cluster"] = SimpleNamespace(
 `;
 
 function listTopics(topics: Topics, hosts = 3): unknown {
-  const [program = '', action = ''] = kafkaCommands().singleReplicas?.command.slice(-2) ?? [];
+  const program = pythonScript('kafka-single-replicas').text;
   const folders = ['kafka', 'core'].map((name) => join(__dirname, '../../lib', name, 'node'));
-  const output = execFileSync('python3', ['-B', '-c', FAKE_CLUSTER + program, action], {
+  const output = execFileSync('python3', ['-B', '-c', FAKE_CLUSTER + program, 'list'], {
     env: { ...process.env, PYTHONPATH: folders.join(delimiter) },
     input: JSON.stringify([topics, hosts]),
     encoding: 'utf8',

@@ -26,8 +26,7 @@ it('a proxy may restart when TLS is added, but not for a renewal', () => {
   const { certificate, key } = certificateFor('proxy');
   const plain = { ports: [], files: [], scripts: [], secrets: [], volumes: [] } as unknown as ServiceSpec;
   const proxy = withCertificate(plain, '10.0.0.1', { certificate, key });
-  expect(proxy.operations.restartCause).toEqual(['/opt/brokers/bin/rocketmq-restart-cause']);
-  expect(proxy.scripts.map(({ name }) => name)).toContain('rocketmq-restart-cause');
+  expect(proxy.operations.restartCause).toEqual(['/opt/brokers/bin/rocketmq-node', 'restart-cause']);
   expect(proxy.files.map((file) => [file.path, effectOfFile(proxy, file)])).toEqual([
     ['/etc/brokers/plain-ports', EFFECTS.noRestart],
     ['/etc/rocketmq/tls.pem', EFFECTS.noRestart],

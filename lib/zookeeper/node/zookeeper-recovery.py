@@ -7,7 +7,7 @@ import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 from node_command import main
 
-NODE = "/opt/brokers/bin/zookeeper-node"
+MEMBER = "/opt/brokers/bin/zookeeper-member"
 
 
 def plan() -> None:
@@ -26,7 +26,7 @@ def plan() -> None:
 
 def accept_loss() -> None:
     hosts = ensemble.declared().hosts
-    os.execv(NODE, [NODE, "accept-loss", *(hosts[each] for each in ensemble.call_roll().silent)])
+    os.execv(MEMBER, [MEMBER, "accept-loss", *(hosts[each] for each in ensemble.call_roll().silent)])
 
 
 main({"plan": plan, "accept-loss": accept_loss})

@@ -30,6 +30,9 @@ function synthesise(
   return { made, outdir, values, path, request: { BROKERS_INPUT: JSON.stringify({ request: path }) } };
 }
 
+/** One request, and the archive that its hosts share. */
+const FILES = [/^app-\w+\.json$/, /^scripts-\w+\.json$/].map((name): unknown => expect.stringMatching(name));
+
 describe('the request of a group', () => {
   const { made, values, request } = synthesise((stack) => {
     const { stringValue } = new TerraformVariable(stack, 'text', {});
@@ -73,7 +76,7 @@ describe('the request of a group', () => {
   });
 
   it('is one file for all actions, of which only those that deliver get values', () => {
-    expect(readdirSync(join(made.folder, 'requests'))).toHaveLength(1);
+    expect(readdirSync(join(made.folder, 'requests'))).toEqual(FILES);
     const getsValues = (action: string) =>
       made.agentCommands(action).map(({ environment }) => 'BROKERS_VALUE_0' in environment);
     expect(['first-start', 'roll-out', 'leave', 'remove'].flatMap(getsValues)).toEqual([
@@ -115,6 +118,6 @@ describe('the request of a group', () => {
     change();
     expect(readFileSync(first.path, 'utf8')).toContain('"first"');
     utimesSync(first.path, 0, Date.now() / 1000 - 25 * 3600);
-    expect(readdirSync(join(change().made.folder, 'requests'))).toHaveLength(1);
+    expect(readdirSync(join(change().made.folder, 'requests'))).toEqual(FILES);
   });
 });

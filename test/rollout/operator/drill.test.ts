@@ -24,9 +24,9 @@ async function runDrill(
   ofSecond: Answers | undefined,
 ): Promise<{ error: unknown; steps: readonly string[] }> {
   const engine = new FakeEngine((line) => {
-    const mark = /set -- (\S+)/.exec(line)?.[1];
+    const mark = /node-status (\S+)/.exec(line)?.[1];
     if (mark === undefined) return line.startsWith('inspect') ? { stdout: 'running 0 0' } : {};
-    const files = { stdout: /^compare_files (\w+)/m.exec(line)?.[1] ?? '' };
+    const files = { stdout: /compare-files (\w+)/.exec(line)?.[1] ?? '' };
     const answers: Answers = {
       files,
       started: {},

@@ -5,6 +5,7 @@ import { CONTENTS } from '../../../core/node/archive';
 import { Effect, PutChange } from '../../rules/control';
 import { inlineScript } from '../engine/inline-script';
 import { DeclaredService, UNKNOWN } from '../request';
+import { COPIES_DIRECTORY } from '../service/own-scripts';
 import { FileCopy } from './copies';
 import { RENDERED_FOLDER, STAGED_FOLDER } from './staged-check';
 
@@ -24,6 +25,7 @@ export function comparison(): Command {
     'rollout-compare',
     UNAPPLIED_LIST_PATH,
     NODE_CERTIFICATE_PATH,
+    COPIES_DIRECTORY,
     STAGED_FOLDER,
     RENDERED_FOLDER,
   );

@@ -152,7 +152,7 @@ function renderQuestion({ name, command, input, limitSeconds, when }: Question &
 }
 
 function renderSource(input: string): Command {
-  return ['sh', '-c', ...(fitsArgument(input) ? ['printf %s "$0" | "$@"', input] : ['"$@" <&4', 'sh'])];
+  return fitsArgument(input) ? ['sh', '-c', 'printf %s "$0" | "$@"', input] : ['sh', '-c', '"$@" <&4', 'sh'];
 }
 
 function parseAnswers(output: string): Answers {

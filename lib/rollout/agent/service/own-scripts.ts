@@ -12,7 +12,8 @@ import { Container } from './service-command';
 
 /** Exists once the entry point has put the first files in place. */
 export const STARTED_MARKER_PATH = '/run/brokers/started';
-const COPIES_DIRECTORY = '/opt/brokers/archives';
+/** Has a folder for each archive that a command has brought. */
+export const COPIES_DIRECTORY = '/opt/brokers/archives';
 /** The exit code of a command that has not run, since the container has other scripts. */
 export const OTHER_ARCHIVE = 97;
 /** Runs its further arguments if the folder $0 has the archive $1. A new container may still be unpacking. */

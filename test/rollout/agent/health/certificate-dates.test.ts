@@ -6,6 +6,7 @@ import { FakeEngine } from '../../../docker/fake-engine';
 
 const [EXPIRED, VALID] = ['Jan  1 00:00:00 2001 GMT', 'Jan  1 00:00:00 2999 GMT'];
 const declared = {
+  scripts: [],
   files: [{ path: CERTIFICATE_LIST_PATH, text: 'tls.betweenNodes|/node.pem|/record.pem||client mutual\n' }],
 } as unknown as DeclaredService;
 

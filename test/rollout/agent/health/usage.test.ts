@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { omitUndefined } from '../../../../lib/core/model/options/options';
+import { nodeScript } from '../../../../lib/core/node/script';
 import { Usage } from '../../../../lib/rollout/agent/health/service-status';
 import { usageCommand, usageIn } from '../../../../lib/rollout/agent/health/usage';
 import { AGENT_GROUP } from '../../../docker/fake-engine';
@@ -53,11 +54,10 @@ function measure(cgroup: Readonly<Record<string, string>>, memory: Memory): Usag
     },
     ...omitUndefined({ reservedMemoryMiB: reservedMiB }),
   };
-  const [program = '', ...args] = usageCommand(declared).map((each) =>
-    each.replaceAll('/sys/fs/cgroup', folder),
-  );
+  const script = nodeScript('container-usage').text.replaceAll('/sys/fs/cgroup', folder);
+  const args = ['-c', script, ...usageCommand(declared)];
   const env = { PATH: process.env['PATH'], HEAP_MIB: String(runningHeapMiB) };
-  const printed = execFileSync(program, args, { encoding: 'utf8', env, stdio: 'pipe' });
+  const printed = execFileSync('sh', args, { encoding: 'utf8', env, stdio: 'pipe' });
   return usageIn(printed, declared, hasDeclaredFiles).memory;
 }
 

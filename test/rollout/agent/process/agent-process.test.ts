@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { LIBRARY_FOLDER } from '../../../../lib/core/folder';
 import { commandOf, listTree } from '../../../e2e/support/process-tree';
 
 /** Restarts two hosts under a lock, or runs a long command. A stop lasts until the file `go` exists. */
@@ -23,12 +24,12 @@ load('agent/process/agent-process').runAgentProcess((action) => {
     if (['continue', 'terminate', 'prepare'].includes(action)) {
       // Like Docker, it runs commands outside of the agent's process group.
       const exec = (_, [program, ...args]) => new Promise((resolve) =>
-        require('child_process').spawn(program, args, { detached: true, stdio: 'ignore' })
+        require('child_process').spawn('env', [...(program.endsWith('terminable') ? ['sh'] : []), program.replace(/.*(terminable)/, ${JSON.stringify(join(LIBRARY_FOLDER, 'core/node/$1.sh'))}), ...args], { detached: true, stdio: 'ignore' })
           .on('exit', (code) => resolve({ code, stdout: '', stderr: '' })));
       const member = (host) => ({ host, engine: { exec }, isUnreachable: true });
       const leaveCommand = ['sh', '-c', 'echo moving >>log; while test -e log && ! test -e go; do sleep 0.05; done; test ! -e go || echo moved >>log'];
       const options = action === 'prepare' ? { prepareLeaveCommand: leaveCommand } : { leaveOnCancel: action };
-      const group = { leaveCommand, ...options, commandService: 's', hosts: [{ name: 'a', services: [{ name: 's' }] }] };
+      const group = { leaveCommand, ...options, commandService: 's', hosts: [{ name: 'a', services: [{ name: 's', scripts: [] }] }] };
       await load('agent/service/leave').takeOut(group, [member('a')], [member('b')]);
     }
     for (const host of ['a', 'b'])

@@ -12,7 +12,9 @@ function create(
   const hosts = folders.map((ids, index) => {
     const name = `mq-${index + 1}`;
     const execSecret = (_: string, words: readonly string[]): Promise<object> => {
-      const [action = '', ...args] = words.slice(words[0] === 'sh' ? 5 : 1);
+      const [action = '', ...args] = words.slice(
+        words[0] === 'sh' ? 5 : words[0]?.endsWith('/backup-file') === true ? 2 : 1,
+      );
       commands.push([name, action, ...args].join(' '));
       const [start = 0, length = 0] = args.map(Number);
       const answers: Record<string, string> = {
@@ -26,7 +28,7 @@ function create(
     };
     const sidecar = {
       name: 'backup',
-      declared: { name: 'backup', settings: { volumes: { '/mnt/share': '/mounted' } } },
+      declared: { name: 'backup', scripts: [], settings: { volumes: { '/mnt/share': '/mounted' } } },
       engine: { execSecret, runOnMachine: execSecret },
       hasCommandQuota: true,
       whyDown: () => Promise.resolve(undefined),

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { CERTIFICATE_LIST_PATH } from '../../../../lib/core/model/hosts/service';
 import { findFirstToExpire } from '../../../../lib/core/model/tls/certificate-expiry';
+import { nodeScript } from '../../../../lib/core/node/script';
 import { createDatesCommand, parseExpiries } from '../../../../lib/rollout/agent/health/certificate-dates';
 import { GroupStatus } from '../../../../lib/rollout/agent/health/group-status';
 import { DeclaredService } from '../../../../lib/rollout/agent/request';
@@ -28,10 +29,10 @@ function askHost(line: string, status = HEALTHY, firstLine = ''): GroupStatus {
   const service = {
     files: [{ path: CERTIFICATE_LIST_PATH, text: `${line}\n` }],
   } as unknown as DeclaredService;
-  const [program = '', ...args] = createDatesCommand(service) ?? [];
+  const [, ...args] = createDatesCommand(service) ?? [];
   const expiries = parseExpiries(
     service,
-    `${firstLine}\n${execFileSync(program, args, { encoding: 'utf8' })}`,
+    `${firstLine}\n${execFileSync('sh', ['-c', nodeScript('certificate-dates').text, 'sh', ...args], { encoding: 'utf8' })}`,
   );
   const whole = addCertificateStatus(
     status,
