@@ -57,7 +57,9 @@ it('shows the first deploy of init rabbitmq', async () => {
   mkdirSync(modules);
   symlinkSync(ROOT, join(modules, 'cdktf-brokers'));
   symlinkSync(join(ROOT, 'node_modules/cdktf'), join(modules, 'cdktf'));
-  const program = programOf('rabbitmq', STARTERS['rabbitmq']!, { platform: 'docker', isInChina: false });
+  const starter = STARTERS['rabbitmq'];
+  assert(starter);
+  const program = programOf('rabbitmq', starter, { platform: 'docker', isInChina: false });
   writeFileSync(join(project.directory, 'main.mts'), program.replace("'messaging'", "'local'"));
   project.use('main.mts');
   await expect(await readDiff(project)).toMatchFileSnapshot('diffs/first-deploy.txt');

@@ -269,13 +269,10 @@ describe('the inspection by a plan', () => {
   });
 
   it('compares the declarations only with the declared scripts, and drops the output of a failure', async () => {
+    await deliver({ '/opt/brokers/bin/contents': 'digest\ninstall-files\n' });
     const sum = digestOfText(nodeScript('install-files').text);
-    expect(await inspect('install-files', sum, 'echo', 'a is missing')).toContain(
-      'compared\ndrift a is missing',
-    );
-    expect(await inspect('install-files', 'other', 'echo', 'a is missing')).not.toMatch(/compared|drift/);
-    expect(await inspect('install-files', sum, 'sh', '-c', 'echo crash; exit 1')).not.toMatch(
-      /compared|crash/,
-    );
+    expect(await inspect(sum, 'echo', 'a is missing')).toContain('compared\ndrift a is missing');
+    expect(await inspect('other', 'echo', 'a is missing')).not.toMatch(/compared|drift/);
+    expect(await inspect(sum, 'sh', '-c', 'echo crash; exit 1')).not.toMatch(/compared|crash/);
   });
 });

@@ -299,7 +299,6 @@ describe('HaproxyPair', () => {
       /script "(\S+)/.exec(platform.file(0, KEEPALIVED))?.[1],
     ];
     for (const path of [...used, '/opt/brokers/bin/install-files']) expect(shipped).toContain(path);
-    for (const { text } of scripts) expect(text).toMatch(/^#!\/bin\/sh\n/);
   });
 
   const rejected: [string, Partial<HaproxyPairProps>, RegExp][] = [

@@ -14,7 +14,7 @@ const PEM_OR_LINE = new RegExp(`${PEM.source}|.+`, 'g');
 
 type Parts = Readonly<Record<string, ShownValue>>;
 
-/** Returns the named parts of a file. Of a list, Terraform prints only the changed lines and one beside them. */
+/** Returns the named parts of a file. Of a list, Terraform prints only the changed lines and the next. */
 export function showFile({ path, text, shownAs }: Pick<FileSpec, 'path' | 'text' | 'shownAs'>): Parts {
   if (shownAs !== undefined) return shownAs;
   const certificates = showCertificates(path, text);

@@ -331,7 +331,7 @@ export interface IGroupControl {
   /** Notifies the group that all hosts are healthy. Returns a line for each resulting change. */
   joined?(): Promise<string>;
 
-  /** Whether `joined` applies the declarations for all hosts, so that none must reload them. @default false */
+  /** Whether `joined` applies the declarations for all hosts, in place of a reload. @default false */
   readonly sharesDeclarations?: boolean;
 
   /** Asks all servers how far they are with loading and copying data. Never throws. */

@@ -27,7 +27,7 @@ export function describeOptions(options: object): string {
 }
 
 /**
- * Shows each line of `file` as a setting. The order of the lines is not shown, so it must not restart a server.
+ * Shows each line of `file` as a setting. Their order is not shown, so it must not restart a server.
  * @param line captures the name and the value. @default they are separated by `=` or a space
  */
 export function shownBySetting(file: FileSpec, line = SETTING): FileSpec {

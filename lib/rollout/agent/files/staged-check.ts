@@ -9,7 +9,7 @@ export const STAGED_FOLDER = '/etc/brokers/staged';
 export const RENDERED_FOLDER = '/run/brokers/staged';
 const CHECK_STAGED = [`${SCRIPTS_DIRECTORY}/check-staged`, STAGED_FOLDER, RENDERED_FOLDER];
 
-/** Copies the files and secrets among `copies` below `STAGED_FOLDER`. The command that reads them also removes them. */
+/** Copies files and secrets below `STAGED_FOLDER`. The command that reads them also removes them. */
 export async function stageFiles(
   { engine, container }: Container,
   copies: readonly FileCopy[],

@@ -40,7 +40,7 @@ export function requiresRestart(
 }
 
 /**
- * Whether only declarations and their secrets differ. If the manifest differs alone, another file was removed.
+ * Whether only declarations and their secrets differ. If only the manifest does, a file was removed.
  * @param found what differs, apart from the files that only scripts read
  */
 export function hasOnlyNewDeclarations({ files, secrets }: DeclaredService, found: Difference): boolean {
