@@ -52,6 +52,11 @@ afterAll(async () => {
 });
 
 describe('a backup of format 1', () => {
+  it('is listed, and shown by status, on hosts that still run that release', async () => {
+    expect(await saved.backups()).toContainEqual(expect.objectContaining({ reason: 'command', isOwn: true }));
+    expect(await saved.refusal('status', '--verbose')).toMatch(/is healthy[^]*backups: (?!.*FAILING)/);
+  });
+
   it('is not restored on hosts that still run that release', async () => {
     await swap('later');
     expect(await saved.refusal('restore GROUP --yes')).toMatch(/deploy first/i);

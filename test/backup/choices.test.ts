@@ -10,14 +10,15 @@ const SAFETY = { reason: 'restore' };
 const idOf = (time: number): string => String(time).padStart(8, '0');
 
 function backup(time: number, others: Partial<StoredBackup> = {}): StoredBackup {
-  const own = { isOwn: true, cluster: 'a'.repeat(32), format: '1', product: 'valkey', reason: 'schedule' };
+  const own = {
+    isOwn: true,
+    isOfThisState: true,
+    cluster: 'a'.repeat(32),
+    format: '1',
+    product: 'valkey',
+    reason: 'schedule',
+  };
   return { id: idOf(time), time, bytes: 1, ...own, ...others };
-}
-
-/** Returns a backup as a host of an earlier release lists it, without a cluster id. */
-function unidentified(time: number, others: Partial<StoredBackup> = {}): StoredBackup {
-  const { cluster: _, ...rest } = backup(time, others);
-  return rest;
 }
 
 function choose(backups: readonly StoredBackup[], at?: string): number {
@@ -60,7 +61,6 @@ describe('the backup that restore and verify use', () => {
       '1970-01-01T00:01Z',
       119,
     ],
-    ['the newest on hosts of an earlier release', [unidentified(1), unidentified(2)], undefined, 2],
   ])('is %s', (_, backups, at, time) => {
     expect(choose(backups, at)).toBe(time);
   });
@@ -83,7 +83,6 @@ describe('the backup that restore and verify use', () => {
     ["beside a neighbour's newer one", [backup(1), backup(2, OTHER)], undefined, /backups of 2 clusters/],
     ['after a first restore', [backup(1, OTHER), backup(2), backup(3, SAFETY)], undefined, /of 2 clusters/],
     ['of two clusters up to a minute', TWO, '1970-01-01T00:01Z', /backups of 2 clusters/],
-    ['on hosts of an earlier release', [unidentified(1), unidentified(2, OTHER)], undefined, /of 2 clusters/],
     ['after a collapse', COLLAPSED, undefined, /less than half.*--at latest:\n.*00000001 .*\n.*00000003 .*$/],
     [
       'when a restore is repeated without its --at',

@@ -40,7 +40,12 @@ describe.each<[string, () => ISite | Promise<ISite>]>([
     ['files and container settings', { erlangFlags: '-config /no/such/file', cpus: 1.5 }, 'no/such/file'],
   ])('a broker gets its previous %s back, and nothing is lost', async (_kind, props, error) => {
     const before = await site.restartsOf(cluster.servers);
-    const output = await cluster.underTraffic('a roll-back', () => cluster.errorOf({ props }));
+    const output = await cluster.underTraffic('a roll-back', async () => {
+      const began = Date.now();
+      const printed = await cluster.errorOf({ props });
+      console.log(`the whole deploy took ${Math.round((Date.now() - began) / 1000)} s`);
+      return printed;
+    });
     expect(output).toMatch(new RegExp(`${error}[^]*It runs with its previous files and settings again`));
     const after = await site.restartsOf(cluster.servers);
     expect(after.filter(({ startedAt }, index) => startedAt !== before[index]?.startedAt)).toHaveLength(1);

@@ -1,7 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { nodeScript } from '../../lib/core/node/script';
+import { packScripts } from '../../lib/core/node/archive';
+import { brokerScripts } from '../../lib/rabbitmq/service/node-scripts';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { until } from './proxy-container';
@@ -40,23 +41,7 @@ async function start(
   { conf = '\n', cluster = 'khepri\nrabbit@n-1\n', files = {}, flag = '' } = {},
 ): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), 'brokers-entry-point-'));
-  const scripts = [
-    'install-files',
-    'rabbitmq-admission',
-    'rabbitmq-cli',
-    'rabbitmq-declared',
-    'rabbitmq-entrypoint',
-    'rabbitmq-health',
-    'rabbitmq-node',
-    'rabbitmq-deploy-actions',
-    'rabbitmq-membership',
-    'rabbitmq-generation',
-    'rabbitmq-forgotten',
-    'rabbitmq-peers',
-    'rabbitmq-redact',
-    'warren-standby',
-    'warren-store',
-  ].map((name) => [`${BIN}/${name}`, nodeScript(name).text] as const);
+  const scripts = packScripts(brokerScripts()).map(({ name, text }) => [`${BIN}/${name}`, text] as const);
   const all = {
     ...Object.fromEntries(scripts),
     [`${BIN}/warren-hand-back`]: '#!/bin/sh\necho "handed back amqp://link:hidden@far"\n',

@@ -89,12 +89,6 @@ describe('the checks of a plan', () => {
   it('take no failure for a rejection', async () => {
     for (const script of ['exit 69', 'kill -9 $$', 'echo "Traceback (most recent call last):" >&2; exit 1'])
       expect(await plan({}, sh(script))).toMatchObject({ ofGroup: [], problem: 'a check did not finish' });
-    expect(await plan({}, ['/opt/brokers/bin/new'])).toEqual({
-      host: 'a',
-      ofGroup: [],
-      ofService: [],
-      lost: [],
-    });
     await inside('rm', '/etc/brokers/manifest');
     expect(await plan({}, ['true'])).toMatchObject({ ofGroup: [], problem: 'a check did not finish' });
   });

@@ -5,7 +5,7 @@ import { StoredBackup } from '../../rollout/operator/backup/stored-backup';
 import { TimeSpan } from '../typed-time';
 import { UsageError } from '../usage';
 import { BackupSelector } from './backup-time';
-import { backupLine, clusterOf, timeOf } from './stored-backups';
+import { backupLine, timeOf } from './stored-backups';
 
 /** Says which backup is wanted. */
 export interface BackupQuery {
@@ -78,7 +78,7 @@ function newestOfOneCluster(
   all: readonly StoredBackup[],
   query: BackupQuery,
 ): StoredBackup {
-  const newest = [...new Map(fitting.map((each) => [clusterOf(each), each])).values()];
+  const newest = [...new Map(fitting.map((each) => [each.cluster, each])).values()];
   const [only] = newest;
   if (only === undefined) {
     const nearest = typeof query.at === 'object' ? all.slice(0, 1) : all.slice(-1);

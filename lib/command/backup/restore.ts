@@ -14,7 +14,7 @@ import { Comparison, comparisonLines, labelOf, shortfalls } from './backup-count
 import { BackupSelector } from './backup-time';
 import { atOption, chosenBackup } from './chosen-backup';
 import { takePasswords } from './saved-passwords';
-import { clusterOf, timeOf } from './stored-backups';
+import { timeOf } from './stored-backups';
 
 const MORE = `Stop the clients first, because what they write during a restore is in no backup. The command
 checks the backup, lists what will change, and asks for confirmation. It then takes a safety
@@ -125,8 +125,7 @@ async function restore(agent: GroupAgent, options: Options): Promise<number> {
     console.log(`  ${line}`);
 
   const savesFirst = options.withoutSaving !== true;
-  const takesPasswords =
-    chosen !== undefined && !(chosen.isOfThisState ?? chosen.isOwn) && !options.newPasswords;
+  const takesPasswords = chosen !== undefined && !chosen.isOfThisState && !options.newPasswords;
   const warning = [
     `This restores ${title} into ${name} in ${stack}. ${backup.overwrites}`,
     ...(takesPasswords ? ['Declared users get the generated passwords that they had then.'] : []),
@@ -136,11 +135,11 @@ async function restore(agent: GroupAgent, options: Options): Promise<number> {
   if (options.yes === true) console.log(warning);
   else await confirmOrCancel(agent, warning);
 
-  const isOfOther = chosen?.cluster !== undefined && !chosen.isOwn && (options.of ?? name) === name;
+  const isOfOther = chosen !== undefined && !chosen.isOwn && (options.of ?? name) === name;
   const more = {
     savesFirst,
     digest: preview.digest,
-    ...omitUndefined({ continues: isOfOther ? clusterOf(chosen) : undefined }),
+    ...omitUndefined({ continues: isOfOther ? chosen.cluster : undefined }),
   };
   const code = await runAgent(agent, { command: 'restore', source, flags, ...more });
   if (code !== 0) return code;

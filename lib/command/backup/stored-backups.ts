@@ -22,11 +22,6 @@ export function timeOf({ time }: Pick<StoredBackup, 'time'>): string {
   return new Date(time * 1000).toISOString().replace('.000', '');
 }
 
-/** Identifies the cluster of a backup. Hosts of an earlier release know only whether it is their own. */
-export function clusterOf({ cluster, isOwn }: StoredBackup): string {
-  return cluster ?? `deployment:${isOwn ? 'own' : 'other'}`;
-}
-
 /** Describes a backup in one line. @param now in seconds since 1970 */
 export function backupLine(backup: StoredBackup, now: number): string {
   const { id, time, bytes, reason, counts = {}, hosts } = backup;
@@ -51,7 +46,7 @@ function countsText(counts: Counts): string {
 }
 
 function originOf(backup: StoredBackup): string {
-  const [cluster, { isOwn, stack }] = [clusterOf(backup), backup];
+  const { cluster, isOwn, stack } = backup;
   const id = cluster.startsWith('deployment:') ? '' : ` ${cluster.slice(0, 8)}`;
   return `${isOwn ? 'this' : 'another'} cluster${id}${stack === undefined ? '' : ` in stack ${stack}`}`;
 }

@@ -250,7 +250,7 @@ def readmit(_):
 def consent(options):
   """Answers the question of a broker that waits before its start."""
   def is_asked():
-    return '%s %s' % (remoting.NODE, options.action) in remoting.text_if_any(remoting.REASON)
+    return 'rocketmq-node %s' % options.action in remoting.text_if_any(remoting.REASON)
   if not is_asked():
     raise Trouble('this server does not wait for %s: see its status' % options.action)
   if options.action == 'discard' and not options.lose_messages:

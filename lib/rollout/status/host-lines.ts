@@ -6,7 +6,7 @@ import { share, table } from './service-lines';
 export const COLUMNS = 100;
 /** Matches a command at the end of a sentence. It stays on one line, so that people can copy it. */
 const COMMAND = new RegExp(
-  String.raw`(?:\b[A-Z_]+=\S+ )?(?:${ANY_PREFIX} |/opt/brokers/bin/)(?!.*(?:${ANY_PREFIX} |[.,] )).*$`,
+  String.raw`(?:\b[A-Z_]+=\S+ )?(?:${ANY_PREFIX} |/opt/brokers/(?:bin|archives/\w+)/)(?!.*(?:${ANY_PREFIX} |[.,] )).*$`,
 );
 const CONTAINER_STATE = /^container \S+ (?:is|has) (.*)/;
 

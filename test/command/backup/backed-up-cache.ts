@@ -15,6 +15,8 @@ export const BACKUPS: readonly StoredBackup[] = ['aaaaaaaa', 'bbbbbbbb'].map((id
   time: 1000 + index,
   bytes: 1,
   isOwn: true,
+  isOfThisState: true,
+  cluster: 'a'.repeat(32),
   format: '1',
   product: 'valkey',
   reason: 'schedule',

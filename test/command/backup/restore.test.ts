@@ -41,7 +41,9 @@ it.each([
   [true, '', 0],
 ])('a backup with isOwn %s and %j overwrites the passwords %i times', async (isOwn, flag, times) => {
   const take = vi.spyOn(passwords, 'takePasswords').mockResolvedValue();
-  const scene = { answers: { ...answers, backups: BACKUPS.map((each) => ({ ...each, isOwn })) } };
+  const scene = {
+    answers: { ...answers, backups: BACKUPS.map((each) => ({ ...each, isOwn, isOfThisState: isOwn })) },
+  };
   const { error } = await project.run(restoreCommand(), `cache --yes --at aaaaaaaa ${flag}`, scene);
   expect(error).toBe('');
   expect(take).toHaveBeenCalledTimes(times);

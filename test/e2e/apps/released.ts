@@ -58,7 +58,7 @@ const PRODUCTS = {
     return cluster.bootstrapServers.join();
   },
   rocketmq: (stack, common, password) => {
-    const cluster = new RocketMqCluster(stack, 'rocketmq', { ...common, groups: 1 });
+    const cluster = new RocketMqCluster(stack, 'rocketmq', { ...common, groups: 1, copies: 2 });
     cluster.addTopic('orders');
     for (const user of USERS) cluster.addUser(user, { password });
     return cluster.nodes[0]?.address ?? '';

@@ -11,9 +11,9 @@ export interface SidecarState {
   readonly overdue: number;
   readonly failed: number;
   readonly failure: string;
-  /** Time of a backup that is dated in the future. Earlier releases do not report it. */
+  /** Time of a backup that is dated in the future. @default none */
   readonly future?: number;
-  /** When a check has found the repository damaged. Earlier releases do not report it. */
+  /** When a check has found the repository damaged. @default none */
   readonly damaged?: number;
 }
 

@@ -13,14 +13,11 @@ export interface StoredBackup {
   readonly product: string;
   /** `schedule`, `command`, `repair`, or `restore` for the safety backup before a restore. */
   readonly reason: string;
-  /**
-   * Id of the cluster, or `deployment:HASH` for one that had none.
-   * Hosts of an earlier release report neither this nor the following properties.
-   */
-  readonly cluster?: string;
+  /** Id of the cluster, or `deployment:HASH` for one that had none. */
+  readonly cluster: string;
   readonly stack?: string;
   /** Whether this Terraform state has deployed that cluster, and so has its passwords. */
-  readonly isOfThisState?: boolean;
+  readonly isOfThisState: boolean;
   readonly counts?: Counts;
   /** Id of an earlier backup of its cluster with more than twice one of its counts. */
   readonly collapsedFrom?: string;
