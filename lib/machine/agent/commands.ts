@@ -1,7 +1,10 @@
+import { posix } from 'node:path';
+import { CONTENTS } from '../../core/node/archive';
 import { shellQuote } from '../../core/node/container-options';
 import { nodeScript } from '../../core/node/script';
 import { AgentError } from '../../rollout/agent/agent-error';
 import { CommandResult, lastLine } from '../../rollout/agent/engine/engine';
+import { digestOfText } from '../../rollout/agent/files/checksums';
 import { archiveOf, FileCopy, renderFlush } from '../../rollout/agent/files/copies';
 import { IMachine, MachineCommandOptions } from './machine';
 
@@ -41,7 +44,8 @@ export function scriptCommand(name: string, ...args: readonly string[]): string 
 }
 
 /** Writes files as root, and flushes them. Existing folders keep their modes, and links to folders stay. */
-export async function deliver(machine: IMachine, copies: readonly FileCopy[]): Promise<void> {
+export async function deliver(machine: IMachine, all: readonly FileCopy[]): Promise<void> {
+  const copies = machine.hasCommandQuota === true ? await omitPresentScripts(machine, all) : all;
   const flush = commandLine(...renderFlush(copies));
   await execOrThrow(
     machine,
@@ -52,6 +56,20 @@ export async function deliver(machine: IMachine, copies: readonly FileCopy[]): P
       limitSeconds: DELIVERY_SECONDS,
     },
   );
+}
+
+/** An archive takes up to ten cloud commands, and the service or another one often has it already. */
+async function omitPresentScripts(
+  machine: IMachine,
+  copies: readonly FileCopy[],
+): Promise<readonly FileCopy[]> {
+  const last = copies.find(({ to }) => to.endsWith(`/bin/${CONTENTS}`));
+  if (last === undefined) return copies;
+  const folder = posix.dirname(last.to);
+  const scripts = new Set(copies.filter(({ to }) => posix.dirname(to) === folder));
+  const sum = digestOfText([...scripts].flatMap((copy) => (copy === last ? [] : copy.text)).join(''));
+  const { stdout } = await machine.exec(scriptCommand('machine-reuse-scripts', folder, sum));
+  return stdout.trim() === 'present' ? copies.filter((copy) => !scripts.has(copy)) : copies;
 }
 
 /** @param script text of `host-update` */

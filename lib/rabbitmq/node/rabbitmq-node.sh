@@ -204,6 +204,7 @@ ready() {
 
 # shellcheck source=lib/rabbitmq/node/rabbitmq-deploy-actions.sh
 . $bin/rabbitmq-deploy-actions
+# shellcheck disable=SC2086,SC2317 # That script returns for these actions.
 case $action in
   ready) ready "$@" ;;
   rejoin)
