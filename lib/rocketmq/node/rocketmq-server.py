@@ -72,7 +72,7 @@ def is_awaited(without):
   return False
 
 def standing(without=()):
-  """Returns the controllers' record of the group, or None if it must be made anew without this broker."""
+  """Returns the controllers' record of the group, or None if it must be created again without this broker."""
   own = own_address()
   epoch = max(remoting.epochs(own), default=[0])[0]
   info = remoting.replicas(GROUP, without)
