@@ -11,22 +11,51 @@ import { EarlierVersion } from '../../test/e2e/support/earlier-version';
 const PROGRAM = 'test/e2e/apps/released';
 const PRODUCTS = ['rabbitmq', 'valkey', 'zookeeper', 'kafka', 'rocketmq'] as const;
 
+const versions = new Map<string, Promise<EarlierVersion>>();
+
+afterAll(async () => {
+  for (const version of versions.values()) (await version).remove();
+});
+
+/** Deploys with the release at `commit`, and then switches to this one. */
+async function deployAt(
+  commit: string,
+  product: ReleasedSettings['product'],
+  size: Pick<ReleasedSettings, 'hosts'> = {},
+): Promise<Deployment<ReleasedSettings>> {
+  const build = (): Promise<EarlierVersion> => EarlierVersion.at(commit, { program: `${PROGRAM}.ts` });
+  const earlier = await versions.getOrInsertComputed(commit, build);
+  const images = { proxy: engineImages().proxy, [product]: engineImages()[product] };
+  const place = { prefix: `e2e-before-${product}`, subnet: '172.26.191.0/24' };
+  const deployment = new Deployment<ReleasedSettings>({ ...place, product, images, others: [], ...size });
+  onTestFinished(() => deployment.remove());
+  deployment.use(earlier.compiled(PROGRAM));
+  await deployment.mustApply();
+  deployment.use(join(ROOT, 'dist', `${PROGRAM}.js`));
+  return deployment;
+}
+
+// Hosts leave before the roll-out installs any script.
+it.each([
+  ['rabbitmq', 5, 'rabbitmqctl list_queues'],
+  ['zookeeper', 5, 'zkCli ls /'],
+  ['kafka', 4, 'kafka-topics --list'],
+] as const)('the deploy that upgrades %s can remove hosts too', async (product, hosts, tool) => {
+  const deployment = await deployAt('2523aad6', product, { hosts });
+  const group = `e2e-before-${product}-it`;
+  expect(await deployment.succeeds('cli', group, '--', ...tool.split(' '))).toMatch(/orders|\[.*zookeeper/);
+  deployment.change({ hosts: 3 });
+  await deployment.mustApply();
+  expect(deployment.transcript).toContain(`${group}-${hosts} leaves`);
+  expect(await deployment.succeeds('status', '--verbose')).toContain(`${group}: 3 of 3 healthy`);
+  await deployment.succeeds('drill', group, '--yes');
+});
+
 // The last release, and the first one that has all products.
 describe.each(['2523aad6', '8d32646'])('hosts of %s', (commit) => {
-  let built: Promise<EarlierVersion> | undefined;
-  afterAll(async () => (await built)?.remove());
-
   it.each(PRODUCTS)('of %s answer status, logs, connect and a plan, and keep running', async (product) => {
-    built ??= EarlierVersion.at(commit, { program: `${PROGRAM}.ts` });
-    const prefix = `e2e-before-${product}`;
-    const images = { proxy: engineImages().proxy, [product]: engineImages()[product] };
-    const settings = { prefix, subnet: '172.26.191.0/24', product, images, others: [] };
-    const deployment = new Deployment<ReleasedSettings>(settings);
-    onTestFinished(() => deployment.remove());
-    deployment.use((await built).compiled(PROGRAM));
-    await deployment.mustApply();
-    deployment.use(join(ROOT, 'dist', `${PROGRAM}.js`));
-    const group = `${prefix}-it`;
+    const deployment = await deployAt(commit, product);
+    const group = `e2e-before-${product}-it`;
     const started = await startsDuring(await deployment.leftovers(), async () => {
       const { output } = await deployment.brokers('status', '--verbose');
       expect(output).toContain(`${group} is healthy`);

@@ -24,6 +24,8 @@ export interface ReleasedSettings {
   readonly images: Readonly<Record<string, string>>;
   /** Users besides `app`. They have the same password and permissions as `app`. */
   readonly others: readonly string[];
+  /** Needs release 0.7.0. @default the product's */
+  readonly hosts?: number;
 }
 
 interface Common {
@@ -75,7 +77,7 @@ const PRODUCTS = {
   },
 } satisfies Record<string, Declare>;
 
-const { prefix, subnet, product, images } = SETTINGS;
+const { prefix, subnet, product, images, hosts } = SETTINGS;
 const app = new App();
 const stack = new TerraformStack(app, 'local');
 const platform = new DockerPlatform(stack, 'docker', {
@@ -84,7 +86,12 @@ const platform = new DockerPlatform(stack, 'docker', {
   networkName: `${prefix}-network`,
 });
 const password = Secret.generate(stack, 'app-password');
-const common = { platform, name: `${prefix}-it`, readyTimeoutSeconds: 600 };
+const common = {
+  platform,
+  name: `${prefix}-it`,
+  readyTimeoutSeconds: 600,
+  ...(hosts !== undefined && { hosts }),
+};
 const outputs = { endpoint: PRODUCTS[product](stack, common, password), password: password.value };
 for (const [name, value] of Object.entries(outputs))
   new TerraformOutput(stack, name, { value, sensitive: true, staticId: true });
