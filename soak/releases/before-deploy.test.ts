@@ -44,7 +44,7 @@ it.each([
   const deployment = await deployAt('2523aad6', product, { hosts });
   const group = `e2e-before-${product}-it`;
   expect(await deployment.succeeds('cli', group, '--', ...tool.split(' '))).toMatch(/orders|\[.*zookeeper/);
-  deployment.change({ hosts: 3 });
+  deployment.change({ hosts: 3, removalPolicy: 'delete' });
   await deployment.mustApply();
   expect(deployment.transcript).toContain(`${group}-${hosts} leaves`);
   expect(await deployment.succeeds('status', '--verbose')).toContain(`${group}: 3 of 3 healthy`);

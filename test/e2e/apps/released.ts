@@ -26,6 +26,8 @@ export interface ReleasedSettings {
   readonly others: readonly string[];
   /** Needs release 0.7.0. @default the product's */
   readonly hosts?: number;
+  /** Needs release 0.8.0. @default 'retain' */
+  readonly removalPolicy?: 'delete';
 }
 
 interface Common {
@@ -38,7 +40,8 @@ interface Common {
 type Declare = (stack: TerraformStack, common: Common, password: Secret) => string;
 
 function pairBefore(stack: TerraformStack, common: Common, listener: HaproxyListener): string {
-  const props = { ...common, name: `${common.name}-proxy`, listeners: [listener] };
+  const { platform, name, readyTimeoutSeconds } = common;
+  const props = { platform, readyTimeoutSeconds, name: `${name}-proxy`, listeners: [listener] };
   return new HaproxyPair(stack, 'proxy', props).endpoint(listener.name);
 }
 
@@ -77,13 +80,14 @@ const PRODUCTS = {
   },
 } satisfies Record<string, Declare>;
 
-const { prefix, subnet, product, images, hosts } = SETTINGS;
+const { prefix, subnet, product, images, hosts, removalPolicy } = SETTINGS;
 const app = new App();
 const stack = new TerraformStack(app, 'local');
 const platform = new DockerPlatform(stack, 'docker', {
   subnet,
   images: Images.onEngine(images),
   networkName: `${prefix}-network`,
+  ...(removalPolicy && { removalPolicy }),
 });
 const password = Secret.generate(stack, 'app-password');
 const common = {
