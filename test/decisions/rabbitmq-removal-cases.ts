@@ -179,6 +179,12 @@ export const REMOVAL_CASES: ErlangTables = {
       0,
       'delete a',
     ],
+    [
+      "another stack's queue stays, with its vhost",
+      deploy(DELETE, ofStack('team', UNSET), NOTHING),
+      0,
+      'delete events',
+    ],
   ],
   'rabbitmq_declare:repair': [
     ['it revokes a permission that was given by hand', GRANTED, 0, 'clear_permissions shop'],
@@ -202,12 +208,6 @@ export const REMOVAL_CASES: ErlangTables = {
       deploy(ofStack('team', DELETE), ofStack('other', UNSET), NO_TEAM),
       0,
       '',
-    ],
-    [
-      "another stack's queue stays, with its vhost",
-      deploy(DELETE, ofStack('team', UNSET), NOTHING),
-      0,
-      'delete events',
     ],
   ],
   'rabbitmq_stack:stack destroy file': [

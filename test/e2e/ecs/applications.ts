@@ -1,3 +1,4 @@
+import { statfsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { startCelery, startSpringAmqp } from '../applications/rabbitmq-frameworks';
 import { expectSurvival } from '../applications/running-application';
@@ -28,11 +29,15 @@ export function describeApplications(prod: () => EcsProd): void {
 
     it('are not blocked by the disk limit of a larger instance type', async () => {
       const before = await prod().uptimes();
+      // The machines share this computer's disk, and the type needs more memory than that has free.
+      const { bavail, bsize } = statfsSync('/');
+      const size = 2 * Math.ceil((bavail * bsize) / 2 ** 34);
+      const mib = size * 16_384;
       const error = await prod().failingDeploy({
-        instanceType: 'ecs.g8i.2xlarge',
+        instanceType: `ecs.g8i.${size}xlarge`,
         ...inCluster({ memoryMiB: undefined }),
       });
-      expect(error).toContain('diskFreeLimit would rise to 32768 MiB with 32768 MiB of memory');
+      expect(error).toContain(`diskFreeLimit would rise to ${mib} MiB with ${mib} MiB of memory`);
       await prod().deploy({ instanceType: 'ecs.g8i.large', ...inCluster({ memoryMiB: 1024 }) });
       expect(await prod().uptimes()).toEqual(before);
     });
