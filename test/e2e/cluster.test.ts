@@ -168,8 +168,8 @@ describe('cdktf diff', () => {
     deployment.change({ queues: ['orders', 'payments'] });
     const { output } = await deployment.plan();
     deployment.change({ queues: ['orders'] });
-    expect(output.match(/^ +\+ .*"payments"/gm), output).toHaveLength(1);
-    expect(output).toContain('Plan: 1 to add, 0 to change, 1 to destroy.');
+    expect(output.match(/^ +\+ .*queue payments in \//gm), output).toHaveLength(1);
+    expect(output).toContain('Plan: 2 to add, 0 to change, 2 to destroy.');
   });
 
   it('shows a changed idle timeout as its line of haproxy.cfg, and applying it restarts nothing', async () => {
