@@ -76,7 +76,9 @@ describe('a backup of format 1', () => {
   });
 
   it('is restored after that deploy', async () => {
-    const { id = '' } = (await saved.backups()).find(({ stack }) => stack === undefined) ?? {};
+    // A scheduled backup may have begun before the key was written.
+    const { id = '' } =
+      (await saved.backups()).find(({ stack, reason }) => stack === undefined && reason === 'command') ?? {};
     await swap('later');
     expect(await saved.type('restore GROUP --yes --at', id)).toContain('1 restored, 1 recorded, 1 before');
     expect(await swap('later')).toBe('saved');
