@@ -145,8 +145,9 @@ export function declareMemberSteps(life: LifeCycle): void {
       await cluster.mustApply();
       await expectRejoined(3);
 
-      // An earlier release has started it without this script, so its boot hangs.
+      // It starts without this check, as when no other node answers in time, so its boot hangs.
       await inHost(1, 'mv', `${BIN}/rabbitmq-forgotten`, '/tmp');
+      await inHost(1, 'install', '/dev/null', `${BIN}/rabbitmq-forgotten`);
       await must('docker', 'stop', host(1));
       await forget(1);
       await must('docker', 'start', host(1));
