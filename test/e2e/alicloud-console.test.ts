@@ -11,7 +11,7 @@ const SUBSCRIPTION = {
   auto_renew_period: 12,
 };
 /** Matches every event that takes a broker out of service. */
-const HARM = /^delete |power off|systemctl (stop|disable)|rabbitmq-leave |before-stop/;
+const HARM = /^delete |power off|systemctl (stop|disable)|rabbitmq-node leave|before-stop/;
 
 let account: NewAccount;
 let provider: AlicloudProvider;

@@ -59,7 +59,7 @@ export const OPERATIONS: readonly Operation[] = [
     kills: [
       [{ where: 'while machines boot', when: ran('wait for the first boot') }],
       [
-        { where: 'while nodes leave', when: ran('rabbitmq-leave') },
+        { where: 'while nodes leave', when: ran('rabbitmq-node leave') },
         {
           where: 'while machines are deleted, and Terraform writes its state',
           writing: true,

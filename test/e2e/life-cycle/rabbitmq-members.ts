@@ -7,7 +7,7 @@ import { accepts, evaluate } from '../support/broker';
 
 const BIN = '/opt/brokers/bin';
 const SET_ASIDE = '/var/lib/rabbitmq/set-aside';
-const LEAVE_STARTS = /exec_start: env LEAVING=1 /;
+const LEAVE_STARTS = /exec_start: .* env LEAVING=1 /;
 const HOLD_LEAVE = 'touch /tmp/held; while [ -e /tmp/held ]; do sleep 0.2; done';
 const FIND_WAITING = String.raw`cat /proc/[0-9]*/cmdline | tr '\0' ' ' | grep -q 'rollout-await-remova[l] [1-9]'`;
 

@@ -162,7 +162,7 @@ export function declareMemberSteps(life: LifeCycle): void {
       queueId: 0,
       commitOffset: 9,
     });
-    await cluster.deployUntil(/rocketmq-leave --declared=/);
+    await cluster.deployUntil(/rocketmq-node leave --declared=/);
     await cluster.deployUntil(/broker-b: kill/);
     await run('docker', ['stop', ...added]);
     expect(await cluster.outputOf({})).toContain('the controllers know broker-b, but the code does not');

@@ -134,7 +134,7 @@ export class Deployment<S extends CommonSettings = Settings> {
   /**
    * Deploys as `apply` does, and kills the deploy and all its child processes with SIGKILL as soon as `when`
    * matches its output or a Docker event of its containers or network, e.g. `e2e-rabbitmq-1: destroy` or
-   * `e2e-rabbitmq-1: exec_start: /opt/brokers/bin/rabbitmq-node drain`.
+   * `e2e-rabbitmq-1: exec_start: COMMAND`.
    * @param providerHalts once all of these have matched, the Docker provider is frozen, and stops answering
    * Terraform
    * @returns the commands that were killed
