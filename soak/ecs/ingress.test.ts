@@ -75,18 +75,18 @@ describe('the port of a Kafka broker', () => {
       if (cloud.provider.resources('alicloud_instance').length > 6) await cloud.deploy(kafka(3));
       cloud.rejections = [{ of }];
       expect(await cloud.failingDeploy(kafka(4))).toContain('ServiceIsConfiguring');
-      expect(cloud.matching(/^create alicloud_ecs_disk_attachment |kafka-group joined/)).toEqual([]);
+      expect(cloud.matching(/^create alicloud_ecs_disk_attachment |kafka-node joined/)).toEqual([]);
     },
   );
 
   test('opens in the next deploy', async () => {
     await cloud.deploy(kafka(4));
-    expect(cloud.matching(/kafka-group joined/)).toHaveLength(2);
+    expect(cloud.matching(/kafka-node joined/)).toHaveLength(2);
     await cloud.expectNoChanges();
   });
 
   test('stays with its group, access list, rules and name while the broker cannot leave', async () => {
-    cloud.rejections = [{ of: /kafka-group leave/, code: STAYS }];
+    cloud.rejections = [{ of: /kafka-node leave/, code: STAYS }];
     for (const attempt of ['first', 'second']) {
       const said = await cloud.failingDeploy(kafka(3));
       expect(said).toContain('first-4 cannot leave first: refused');
@@ -98,9 +98,9 @@ describe('the port of a Kafka broker', () => {
 
   test('closes after the broker has left, which it does once', async () => {
     await cloud.deploy(kafka(3));
-    expect(cloud.matching(/kafka-group leave/)).toHaveLength(2);
-    cloud.expectOrder(/^first-\d: .*kafka-group leave/, /^delete alicloud_slb_/);
-    cloud.expectOrder(/^second-\d: .*kafka-group leave/, /^delete alicloud_nlb_/);
+    expect(cloud.matching(/kafka-node leave/)).toHaveLength(2);
+    cloud.expectOrder(/^first-\d: .*kafka-node leave/, /^delete alicloud_slb_/);
+    cloud.expectOrder(/^second-\d: .*kafka-node leave/, /^delete alicloud_nlb_/);
     expect(cloud.matching(new RegExp(`^delete ${port}`))).toHaveLength(9);
   });
 

@@ -5,7 +5,7 @@ import { ScriptedCloud } from '../../test/e2e/ecs/scripted-cloud';
 const SPOT = { spot_strategy: 'SpotWithPriceLimit', spot_price_limit: 0.35 };
 const SUBSCRIPTION = { instance_charge_type: 'PrePaid', period: 12 };
 /** Matches every operation that takes a broker out of service. */
-const HARM = /^delete |power off|systemctl (stop|disable)|kafka-group leave|before-stop/;
+const HARM = /^delete |power off|systemctl (stop|disable)|kafka-node leave|before-stop/;
 
 let cloud: ScriptedCloud;
 

@@ -8,6 +8,7 @@ import { IMachine, MachineCommandOptions } from '../../../machine/agent/machine'
 import { seal, SealedData } from '../../../machine/agent/sealing';
 import { AgentError } from '../../../rollout/agent/agent-error';
 import { CommandResult, LIMIT_SECONDS, TIMED_OUT, pause } from '../../../rollout/agent/engine/engine';
+import { omitArchiveCheck } from '../../../rollout/agent/service/own-scripts';
 import { CloudAssistant, Execution, MAX_CONTENT } from '../api/cloud-assistant';
 
 /** Maximum input bytes per command. They are Base64-encoded twice: inside the script, and with the script. */
@@ -188,7 +189,7 @@ export class Machine implements IMachine {
 }
 
 function getTitle(command: string): string {
-  return command.split('\n', 1)[0]?.slice(0, 80) ?? '';
+  return omitArchiveCheck(command.split('\n', 1)[0] ?? '').slice(0, 80);
 }
 
 /** Compresses a command that is too long for one request. Returns undefined if that is not enough. */

@@ -21,6 +21,8 @@ const IF_PRESENT =
   `{ read -r found <"$0/${CONTENTS}"; } 2>/dev/null; ` +
   `[ "$found" = "$1" ] || [ ! -e ${STARTED_MARKER_PATH} ] || exit ${OTHER_ARCHIVE}; shift; exec "$@"`;
 
+const QUOTED_CHECK = new RegExp(`sh -c '${RegExp.escape(IF_PRESENT)}' \\S+ \\S+ `);
+
 const transfers = new WeakMap<DeclaredService, Promise<void>>();
 
 /** Runs `command` in the container. @throws AgentError if the archive cannot be copied */
@@ -50,6 +52,11 @@ export async function withOwnScripts(
 ): Promise<CommandResult> {
   if (!command.some((word) => word.includes(SCRIPTS_DIRECTORY))) return run(command);
   return (await runInFolder(service, command, run)).result;
+}
+
+/** Returns a shell line without the check of the archive, for people to read. */
+export function omitArchiveCheck(line: string): string {
+  return line.replace(QUOTED_CHECK, '');
 }
 
 /** Returns `command` with the paths that the scripts have in the container. */

@@ -3,6 +3,9 @@ import { readdirSync } from 'node:fs';
 import { MAX_CONTENT } from '../../../../lib/alicloud/agent/api/cloud-assistant';
 import { Machine } from '../../../../lib/alicloud/agent/instance/machine';
 import { shellQuote } from '../../../../lib/core/node/container-options';
+import { commandLine } from '../../../../lib/machine/agent/commands';
+import { withOwnScripts } from '../../../../lib/rollout/agent/service/own-scripts';
+import { LocalContainer } from '../../../rollout/agent/local-container';
 import { LocalAssistant } from '../local-assistant';
 
 const SECRET = 'a password that nobody may read';
@@ -53,6 +56,16 @@ describe('a command on a machine', () => {
     const late = await machine.exec('sleep 30', { limitSeconds: 1 });
     expect(late.code).toBe(124);
     expect(late.stderr).toContain('"sleep 30" timed out after 1 s');
+  });
+
+  it('is listed in the cloud under its action', async () => {
+    const service = new LocalContainer().declare({ 'app-node': '#!/bin/sh' });
+    await withOwnScripts(service, ['/opt/brokers/bin/app-node', 'drain'], (words) =>
+      machine.exec(commandLine('true', 'app', ...words)),
+    );
+    expect(assistant.commands.map(({ name }) => name)).toEqual([
+      'cdktf-brokers: true app /opt/brokers/bin/app-node drain',
+    ]);
   });
 
   it('keeps the exit code 125 of a command that ends in time', async () => {
