@@ -224,6 +224,20 @@ describe('ready', () => {
     expect(`${code} ${output}`).toMatch(told);
   });
 
+  it.each([
+    [
+      'has stopped',
+      'stopped',
+      [3],
+      'cause: needs-restart\nruns no member of the quorum queue q in vhost /: restart it',
+    ],
+    ['runs', 'init', [3], ''],
+    ['was removed', 'stopped', [1, 2], ''],
+  ])('judges a member of a quorum queue that %s', async (_, name, members, output) => {
+    const member = [`(list_registered, _) -> [{${name}, id}]`, `(get_pid, _) -> {${name}, node()}`];
+    expect(await act('ready --explain', [queues(quorum(...members)), ...member])).toMatchObject({ output });
+  });
+
   it('leaves a node that is not declared to the drift', async () => {
     expect(await act('ready --explain', [status(nodes(1, 2, 3, 4))])).toMatchObject(FINE);
   });

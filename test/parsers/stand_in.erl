@@ -7,9 +7,9 @@
 -spec start() -> no_return().
 start() ->
   [replace(Module) || Module <- [
-    amqqueue, gen_server2, ra, rabbit, rabbit_alarm, rabbit_amqqueue, rabbit_db_cluster, rabbit_feature_flags,
-    rabbit_maintenance, rabbit_misc, rabbit_nodes, rabbit_policy, rabbit_queue_type_ra, rabbit_quorum_queue,
-    rabbit_stream_coordinator, rabbit_stream_queue, rabbit_upgrade_preparation]],
+    amqqueue, gen_server2, ra, ra_directory, rabbit, rabbit_alarm, rabbit_amqqueue, rabbit_db_cluster,
+    rabbit_feature_flags, rabbit_maintenance, rabbit_misc, rabbit_nodes, rabbit_policy, rabbit_queue_type_ra,
+    rabbit_quorum_queue, rabbit_stream_coordinator, rabbit_stream_queue, rabbit_upgrade_preparation]],
   register(vm_memory_monitor, self()),
   ok = file:write_file("/tmp/started", ""),
   timer:sleep(infinity).

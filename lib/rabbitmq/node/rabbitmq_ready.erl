@@ -4,7 +4,7 @@
 %% 2. Every node has its declared type, disc or RAM.
 %% 3. No node is cut off.
 %% 4. The node watches its memory, and runs the declared version.
-%% 5. Its members of streams run.
+%% 5. Its members of quorum queues and streams run.
 %% 6. No node has an alarm.
 -module(rabbitmq_ready).
 -export([ready/2, ready_despite_alarms/2, why_closed/2, declared/2]).
@@ -34,6 +34,7 @@ ready_despite_alarms(Hosts, #{version := Version, ram_nodes := RamNodes, nodes :
        not lists:member(Node, Ignored), Others -- Ignored =/= []],
   check_memory_monitor(),
   check_version(Version),
+  rabbit:is_running() andalso check_quorum_members(),
   %% Streams come last: their members know of each other only in a whole cluster.
   check_streams(Ignored).
 
@@ -118,6 +119,25 @@ check_version(Version) ->
   Running = rabbit:product_version(),
   Version =:= "" orelse string:prefix([Running, "."], Version ++ ".") =/= nomatch orelse
     fail(6, "runs RabbitMQ ~s, declared is ~s: change the image or the version", [Running, Version]).
+
+%% A revive skips the member that led its queue at the drain, if no other could take over. This node's consumers
+%% then get nothing from that queue. Looks twice, since a member also stops just before its queue is deleted.
+-spec check_quorum_members() -> term().
+check_quorum_members() ->
+  case list_stopped([Name || {Name, _} <- ra_directory:list_registered(quorum_queues)]) of
+    [] -> ok;
+    Stopped ->
+      timer:sleep(2000),
+      [fail(5, "runs no member of the quorum queue ~ts: restart it", [name_of(Queue)])
+        || {_, Queue} <- list_stopped([Name || {Name, _} <- Stopped])]
+  end.
+
+%% Ignores what is left of a deleted queue or a removed member.
+-spec list_stopped([atom()]) -> [{atom(), rabbitmq_node:queue()}].
+list_stopped(Names) ->
+  Stopped = [Name || Name <- Names, whereis(Name) =:= undefined],
+  [{Name, Queue} || Stopped =/= [], Queue <- rabbit_amqqueue:list_by_type(quorum),
+    {Name, _} <- [amqqueue:get_pid(Queue)], lists:member(Name, Stopped), lists:member(node(), info(Queue, members))].
 
 %% A node has a folder for each stream that it is a member of, even if the member never came up.
 -spec check_streams([node()]) -> [true].

@@ -6,6 +6,7 @@ import { describeCut, describeLostDisks, expectTrueAdvice, Situation } from './a
 import { declareHealthIncidentSteps, FILL_MEMORY } from './rabbitmq-health-incidents';
 
 const state = 'out of service';
+const MEMBER = "{'%2F_orders', node()}";
 const BALLAST = '/var/lib/rabbitmq/ballast';
 
 /** Declares the steps that check the verdict and the advice of `status` for RabbitMQ's own faults. */
@@ -17,7 +18,21 @@ export function adviceSteps(life: LifeCycle): void {
   };
 
   step('advises on two drained nodes', () =>
-    check({ cause: 'drained', state, inject: evaluateOn([2, 3], 'rabbit_maintenance:drain().') }),
+    check({
+      cause: 'drained',
+      state,
+      inject: evaluateOn([2, 3], 'rabbit_maintenance:drain().'),
+      // A revive skips the last leader, which the next step covers.
+      afterAdvice: evaluateOn([3], `ra:restart_server(quorum_queues, ${MEMBER}).`),
+    }),
+  );
+
+  step('advises on a stopped member of a quorum queue', () =>
+    check({
+      cause: 'needs-restart',
+      state: 'degraded',
+      inject: evaluateOn([3], `ra:stop_server(quorum_queues, ${MEMBER}).`),
+    }),
   );
 
   step('advises on what was changed by hand', async () => {
